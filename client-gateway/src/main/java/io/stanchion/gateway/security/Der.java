@@ -1,8 +1,9 @@
 package io.stanchion.gateway.security;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 
-/** Writes the distinguished encoding (DER) of ASN.1, in which keys and certificates are stored. */
+/** Reads and writes the distinguished encoding (DER) of ASN.1, in which keys and certificates are stored. */
 final class Der {
     static final int OCTETS = 0x04;
     static final int SEQUENCE = 0x30;
@@ -30,5 +31,34 @@ final class Der {
         }
         all.writeBytes(content.toByteArray());
         return all.toByteArray();
+    }
+
+    /**
+     * The content of the element at the buffer's position, which moves behind the element. The element must be shorter than 64 KiB.
+     *
+     * @throws IllegalArgumentException if the buffer does not contain a whole element
+     */
+    static ByteBuffer content(ByteBuffer in) {
+        checkRemaining(in, 2);
+        in.get(); // the tag
+        int length = in.get() & 0xff;
+        if (length >= 0x80) {
+            int bytes = length - 0x80;
+            if (bytes < 1 || bytes > 2) {
+                throw new IllegalArgumentException("it is damaged");
+            }
+            checkRemaining(in, bytes);
+            length = bytes == 1 ? in.get() & 0xff : in.getShort() & 0xffff;
+        }
+        checkRemaining(in, length);
+        ByteBuffer content = in.slice(in.position(), length);
+        in.position(in.position() + length);
+        return content;
+    }
+
+    private static void checkRemaining(ByteBuffer in, int bytes) {
+        if (in.remaining() < bytes) {
+            throw new IllegalArgumentException("it is cut off");
+        }
     }
 }

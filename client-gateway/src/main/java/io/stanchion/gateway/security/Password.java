@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Password {
     private static final Pattern HASH = Pattern.compile("\\$2[abxy]\\$\\d\\d\\$.*", Pattern.DOTALL);
-    private static final int HASH_LENGTH = 60;
+
+    /** The cost is 4 to 31. Then 22 characters of salt and 31 of the hash follow, in a base64 of its own. */
+    private static final Pattern COMPLETE_HASH =
+            Pattern.compile("\\$2[abxy]\\$(?:0[4-9]|[12]\\d|3[01])\\$[./A-Za-z0-9]{53}");
+
     private static final String ALGORITHM = "HmacSHA256";
     private static final SecretKeySpec PROCESS_KEY = newKey();
 
@@ -37,24 +41,10 @@ public final class Password {
      */
     public static Password of(String text) {
         Password password = new Password(text);
-        if (password.hashed && !isUsable(text)) {
+        if (password.hashed && !COMPLETE_HASH.matcher(text).matches()) {
             throw new IllegalArgumentException("begins like a bcrypt hash, but is not a complete one");
         }
         return password;
-    }
-
-    private static boolean isUsable(String hash) {
-        try {
-            // The lowest cost is enough to find out whether the text can be read.
-            return hash.length() == HASH_LENGTH && !OpenBSDBCrypt.checkPassword(withLowestCost(hash), new char[0]);
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
-    }
-
-    private static String withLowestCost(String hash) {
-        int cost = Integer.parseInt(hash.substring(4, 6));
-        return cost < 4 || cost > 31 ? hash : hash.substring(0, 4) + "04" + hash.substring(6);
     }
 
     /** Whether {@link #matches} may take a tenth of a second, too long for an event loop. */

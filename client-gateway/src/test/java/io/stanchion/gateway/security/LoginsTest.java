@@ -182,7 +182,8 @@ class LoginsTest {
         String signature = signature(key, NONCE);
         for (int i = 0; i < 5_000; i++) {
             String changedKey = changed(right, random);
-            assertThat(changedKey.equals(right) || Nkey.parse(changedKey) == null)
+            User other = of(user).find(new Credentials("", "", "", changedKey, signature), NONCE);
+            assertThat(other == null || changedKey.equals(right))
                     .as("seed %d: %s", seed, changedKey)
                     .isTrue();
             String changedSignature = changed(signature, random);
