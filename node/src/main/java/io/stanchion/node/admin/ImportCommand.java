@@ -1,5 +1,6 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.gateway.security.NativeCryptography;
 import io.stanchion.node.migration.ClusterLog;
 import io.stanchion.node.migration.Import;
 import io.stanchion.node.migration.OldStore;
@@ -69,8 +70,10 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--skip-damaged",
-            description = "Puts an empty message in the place of each one that cannot be read. Otherwise its channel"
-                    + " ends before it.")
+            description = {
+                "Puts an empty message in the place of each one that cannot be read. Otherwise its channel ends before it.",
+                "Durables may be missing then, or get messages again."
+            })
     private boolean skipsDamaged;
 
     @Option(
@@ -78,6 +81,14 @@ public final class ImportCommand implements Callable<Integer> {
             paramLabel = "DIRECTORY",
             description = "What a node of a cluster was given with -cluster_log_path. Its durables are there.")
     private @Nullable Path raftLog;
+
+    @Option(
+            names = "--without-durables",
+            description = {
+                "Moves only the messages. An import without this option can follow, and moves the durables that no client has"
+                        + " used here."
+            })
+    private boolean leavesDurables;
 
     @Option(names = "--not-encrypted", description = "Takes payloads as they are, also if they look encrypted.")
     private boolean isNotEncrypted;
@@ -108,15 +119,18 @@ public final class ImportCommand implements Callable<Integer> {
     /** Returns whether everything could be moved. */
     private boolean move() throws IOException, InterruptedException {
         OldStore store = OldStore.open(directory);
-        if (raftLog != null) {
-            store.readRaftLog(raftLog, encryptionKey);
+        ReadOptions options = new ReadOptions(encryptionKey, skipsDamaged);
+        if (leavesDurables) {
+            store.leaveDurables();
+        } else if (raftLog != null) {
+            store.readRaftLog(raftLog, options, commandLine().getErr()::println);
         } else if (store.isOfCluster()) {
             throw new IOException(
                     directory + " belongs to a node of a cluster, which has its durables in its Raft log. Name"
                             + " the directory of that log with --raft-log: what the old server was given with -cluster_log_path, or"
-                            + " a folder named after the cluster and the node where it was started");
+                            + " a folder named after the cluster and the node where it was started. If it is lost, say"
+                            + " --without-durables: then only the messages are moved");
         }
-        ReadOptions options = new ReadOptions(encryptionKey, skipsDamaged);
         if (encryptionKey.isEmpty() && !isNotEncrypted && store.looksEncrypted()) {
             throw new IOException("the messages in " + directory + " look encrypted. Set " + KEY_VARIABLE
                     + " to the key of the old server, or say --not-encrypted");
@@ -126,6 +140,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (isCheck) {
             return table.print(Import.check(store, options, table), true);
         }
+        NativeCryptography.begin();
         Door door = door();
         StatusReply seen = door.firstAnswer();
         checkClusterId(store, seen.getClusterId());

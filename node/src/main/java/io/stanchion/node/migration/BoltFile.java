@@ -8,11 +8,13 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.BitSet;
+import java.util.function.Consumer;
 
 /**
  * Reads a bbolt database: a tree of pages, whose leaves hold keys and values in order. A bucket is a value that is the root of another tree.
  * Only what a Raft log needs is here. Numbers have the byte order of the machine that wrote them, which is little-endian wherever the old
- * server was offered.
+ * server was offered. Pages have no checksum: a damaged one shows only where it points to something that cannot be.
  */
 final class BoltFile implements Closeable {
     private static final int MAGIC = 0xED0CDAED;
@@ -21,10 +23,19 @@ final class BoltFile implements Closeable {
     private static final int ELEMENT_LENGTH = 16;
     private static final int BUCKET_HEADER_LENGTH = 16;
     private static final int BRANCH = 1;
+
+    /** The page size is that of the machine that made the file. */
+    private static final int PAGE_SIZE_MIN = 1 << 12;
+
+    private static final int PAGE_SIZE_MAX = 1 << 16;
     private static final int PAGE_BYTES_MAX = 1 << 30;
 
     private final Path file;
+    private final ReadOptions options;
+    private final Consumer<String> notes;
     private final FileChannel channel;
+    private final BitSet visited = new BitSet();
+    private long newest = -1;
     private int pageSize;
     private long root;
 
@@ -33,27 +44,51 @@ final class BoltFile implements Closeable {
         void visit(ByteBuffer key, ByteBuffer value) throws IOException;
     }
 
-    BoltFile(Path file) throws IOException {
+    /** @param notes takes a sentence for each page that is left out */
+    BoltFile(Path file, ReadOptions options, Consumer<String> notes) throws IOException {
         this.file = file;
+        this.options = options;
+        this.notes = notes;
         this.channel = FileChannel.open(file, StandardOpenOption.READ);
-        long newest = readMeta(0, -1);
-        readMeta(pageSize > 0 ? pageSize : 4096, newest);
-        if (pageSize == 0) {
+        try {
+            readMetas();
+            if (pageSize == 0) {
+                throw new DamagedFileException(file, "this is no Raft log of nats-streaming-server");
+            }
+        } catch (IOException e) {
             channel.close();
-            throw new DamagedFileException(file, 0, "this is no Raft log of nats-streaming-server");
+            throw e;
         }
     }
 
-    /** There are two pages that name the root, written alternately. The page with the later transaction is valid. */
-    private long readMeta(long offset, long newest) throws IOException {
+    private void readMetas() throws IOException {
+        readMeta(0);
+        for (int size = PAGE_SIZE_MIN; size <= PAGE_SIZE_MAX; size *= 2) {
+            if (pageSize == 0 || pageSize == size) {
+                readMeta(size);
+            }
+        }
+    }
+
+    /** Whether somebody has written to the file since it was opened. Then pages can be newer than those that point to them. */
+    boolean hasChanged() throws IOException {
+        long before = newest;
+        readMetas();
+        return newest != before;
+    }
+
+    /** The first two pages name the root, written alternately. The page with the later transaction is valid. */
+    private void readMeta(long offset) throws IOException {
+        if (offset + PAGE_HEADER_LENGTH + META_LENGTH > channel.size()) {
+            return;
+        }
         ByteBuffer page = read(offset, PAGE_HEADER_LENGTH + META_LENGTH);
         long transaction = page.getLong(PAGE_HEADER_LENGTH + 48);
         if (page.getInt(PAGE_HEADER_LENGTH) == MAGIC && isIntact(page) && transaction > newest) {
             pageSize = page.getInt(PAGE_HEADER_LENGTH + 8);
             root = page.getLong(PAGE_HEADER_LENGTH + 16);
-            return transaction;
+            newest = transaction;
         }
-        return newest;
     }
 
     /** The checksum is FNV-1a of everything before it. */
@@ -78,6 +113,7 @@ final class BoltFile implements Closeable {
     /** Visits all entries of a bucket in the order of their keys. */
     void forEach(String bucket, Visitor visitor) throws IOException {
         ByteBuffer wanted = ByteBuffer.wrap(bucket.getBytes(StandardCharsets.UTF_8));
+        visited.clear();
         walk(root, (name, value) -> {
             if (name.equals(wanted)) {
                 long first = value.getLong(value.position());
@@ -91,12 +127,33 @@ final class BoltFile implements Closeable {
     }
 
     private void walk(long page, Visitor visitor) throws IOException {
-        int overflow = read(page * pageSize, PAGE_HEADER_LENGTH).getInt(12);
-        long length = (1L + overflow) * pageSize;
-        if (overflow < 0 || length > PAGE_BYTES_MAX) {
-            throw new DamagedFileException(file, page * pageSize, "a page has an impossible length");
+        try {
+            visitPage(readPage(page), visitor);
+        } catch (IndexOutOfBoundsException e) {
+            options.forgive(damaged(page), notes);
+        } catch (DamagedFileException e) {
+            options.forgive(e, notes);
         }
-        visitPage(read(page * pageSize, (int) length), visitor);
+    }
+
+    private DamagedFileException damaged(long page) {
+        return new DamagedFileException(file, "page " + page + " is damaged");
+    }
+
+    private ByteBuffer readPage(long page) throws IOException {
+        if (page < 0 || page >= channel.size() / pageSize || visited.get((int) page)) {
+            throw damaged(page);
+        }
+        visited.set((int) page);
+        ByteBuffer header = read(page * pageSize, PAGE_HEADER_LENGTH);
+        int overflow = header.getInt(12);
+        long length = (1L + overflow) * pageSize;
+        if (header.getLong(0) != page
+                || overflow < 0
+                || length > Math.min(PAGE_BYTES_MAX, channel.size() - page * pageSize)) {
+            throw damaged(page);
+        }
+        return read(page * pageSize, (int) length);
     }
 
     private void visitPage(ByteBuffer page, Visitor visitor) throws IOException {

@@ -105,7 +105,7 @@ final class ChannelMessages implements Closeable {
                     finish(file);
                 }
             } catch (DamagedFileException e) {
-                forgive(e);
+                options.forgive(e, notes);
             }
         }
     }
@@ -116,15 +116,8 @@ final class ChannelMessages implements Closeable {
             return null;
         }
         indexedUntil = Math.max(indexedUntil, lastIndexed(slice));
-        open = new RecordFile(slice, false);
+        open = new RecordFile(slice, RecordFile.Form.PLAIN);
         return open;
-    }
-
-    private void forgive(DamagedFileException damage) throws DamagedFileException {
-        if (!options.skipsDamaged()) {
-            throw damage;
-        }
-        notes.accept(damage.getMessage());
     }
 
     private StoredMessage parse(RecordFile file) throws IOException {
@@ -154,7 +147,7 @@ final class ChannelMessages implements Closeable {
         }
         try {
             StoredMessage plain = message.with(cipher.decrypt(message.data()));
-            isKeyRight = true;
+            isKeyRight |= PayloadCipher.looksEncrypted(message.data());
             return plain;
         } catch (GeneralSecurityException e) {
             if (!isKeyRight) {
@@ -174,11 +167,13 @@ final class ChannelMessages implements Closeable {
         open = null;
         boolean isLast = slices.isEmpty();
         if (indexedUntil > last || (file.cutBytes() > 0 && !isLast)) {
-            forgive(new DamagedFileException(
-                    file.file(),
-                    file.end(),
-                    "the file ends here, behind message " + last
-                            + (indexedUntil > last ? "; its index goes to message " + indexedUntil : "")));
+            options.forgive(
+                    new DamagedFileException(
+                            file.file(),
+                            file.end(),
+                            "the file ends here, behind message " + last
+                                    + (indexedUntil > last ? "; its index goes to message " + indexedUntil : "")),
+                    notes);
         } else if (file.cutBytes() > 0) {
             notes.accept(file.file() + ", offset " + file.end() + ": left out the last " + file.cutBytes()
                     + " bytes, a message that was never written completely");

@@ -7,6 +7,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.RestoreDurableProto;
 import io.stanchion.proto.command.RestoreReply;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +98,8 @@ public final class Import {
             moveDurables(report);
         } catch (DamagedFileException e) {
             report.failure = e.getMessage() + SKIP_DAMAGED;
+        } catch (NoSuchFileException e) {
+            report.failure = "the old server has just deleted " + e.getMessage() + "; import again";
         }
     }
 
@@ -192,7 +195,7 @@ public final class Import {
                         .setDurableName(durable.durableName())
                         .setQueueGroup(durable.queueGroup())
                         .setLastSent(durable.lastSent())
-                        .addAllPending(durable.pendingPairs())
+                        .addAllPending(durable.pending().toPairs())
                         .setMaxInFlight(durable.maxInFlight())
                         .setAckWaitSecs(durable.ackWaitSecs()))
                 .build();

@@ -1,6 +1,7 @@
 package io.stanchion.node.migration;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.filestore.ClientDelete;
 import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.ServerInfo;
@@ -35,13 +36,17 @@ public final class OldStore {
 
     private final Path root;
     private final ServerInfo server;
-    private final Set<String> clients;
-    private @Nullable RaftState raft;
 
-    private OldStore(Path root, ServerInfo server, Set<String> clients) {
+    /** Who was connected when the server stopped. */
+    private final Set<String> clients = new TreeSet<>();
+
+    private @Nullable DamagedFileException clientsDamage;
+    private @Nullable RaftState raft;
+    private boolean leavesDurables;
+
+    private OldStore(Path root, ServerInfo server) {
         this.root = root;
         this.server = server;
-        this.clients = clients;
     }
 
     /** @throws IOException with a sentence for the operator, if this is no such directory */
@@ -51,34 +56,47 @@ public final class OldStore {
             throw new IOException(root + " is no data directory of a nats-streaming-server with a FILE store: it has no"
                     + " file server.dat. Name the directory that the old server was given with -dir");
         }
-        try (RecordFile records = new RecordFile(serverFile, false)) {
+        OldStore store = new OldStore(root, readServer(serverFile));
+        store.readClients(root.resolve("clients.dat"));
+        return store;
+    }
+
+    private static ServerInfo readServer(Path file) throws IOException {
+        try (RecordFile records = new RecordFile(file, RecordFile.Form.PLAIN)) {
             if (!records.next()) {
-                throw new DamagedFileException(serverFile, records.end(), "it is empty; was this server ever started?");
+                throw new DamagedFileException(file, records.end(), "it is empty");
             }
-            ServerInfo server = ServerInfo.parseFrom(ByteString.copyFrom(records.content(), 0, records.length()));
-            return new OldStore(root, server, readClients(root.resolve("clients.dat")));
+            return ServerInfo.parseFrom(ByteString.copyFrom(records.content(), 0, records.length()));
+        } catch (DamagedFileException | InvalidProtocolBufferException e) {
+            throw new IOException(
+                    e.getMessage() + "; this file only names the cluster and the node. To get a new one, start the old"
+                            + " server as always, but with an empty -dir, and copy server.dat from there",
+                    e);
         }
     }
 
-    private static Set<String> readClients(Path file) throws IOException {
-        Set<String> clients = new TreeSet<>();
-        if (Files.exists(file)) {
-            try (RecordFile records = new RecordFile(file, true)) {
-                while (records.next()) {
-                    ByteString content = ByteString.copyFrom(records.content(), 0, records.length());
-                    switch (records.type()) {
-                        case CLIENT_ADDED ->
-                            clients.add(ClientInfo.parseFrom(content).getId());
-                        case CLIENT_DELETED ->
-                            clients.remove(ClientDelete.parseFrom(content).getId());
-                        default ->
-                            throw new DamagedFileException(
-                                    file, records.offset(), "there is no record of type " + records.type());
-                    }
+    private void readClients(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return;
+        }
+        try (RecordFile records = new RecordFile(file, RecordFile.Form.TYPED)) {
+            while (records.next()) {
+                ByteString content = ByteString.copyFrom(records.content(), 0, records.length());
+                switch (records.type()) {
+                    case CLIENT_ADDED ->
+                        clients.add(ClientInfo.parseFrom(content).getId());
+                    case CLIENT_DELETED ->
+                        clients.remove(ClientDelete.parseFrom(content).getId());
+                    default ->
+                        throw new DamagedFileException(
+                                file, records.offset(), "there is no record of type " + records.type());
                 }
             }
+        } catch (DamagedFileException e) {
+            clientsDamage = e;
+        } catch (InvalidProtocolBufferException e) {
+            clientsDamage = new DamagedFileException(file, "a record is no client");
         }
-        return clients;
     }
 
     public String clusterId() {
@@ -94,12 +112,30 @@ public final class OldStore {
      * Takes the durables from a Raft log.
      *
      * @param directory what the old server was given with -cluster_log_path
+     * @param notes takes a sentence if parts of the log are left out
      */
-    public void readRaftLog(Path directory, String passphrase) throws IOException {
-        raft = RaftState.read(directory, clusterId(), passphrase);
+    public void readRaftLog(Path directory, ReadOptions options, Consumer<String> notes) throws IOException {
+        List<String> damages = new ArrayList<>();
+        try {
+            raft = RaftLog.read(directory, clusterId(), options, damages::add);
+        } catch (DamagedFileException e) {
+            throw new IOException(
+                    e.getMessage() + "; name the Raft log of another node, or say --skip-damaged: then durables may be"
+                            + " missing, or get messages again",
+                    e);
+        }
+        if (!damages.isEmpty()) {
+            notes.accept(damages.get(0) + (damages.size() > 1 ? ", and " + (damages.size() - 1) + " more" : "")
+                    + "; durables may be missing, or get messages again");
+        }
     }
 
-    /** How many clients were connected when the server stopped. */
+    /** Only messages are wanted. */
+    public void leaveDurables() {
+        leavesDurables = true;
+    }
+
+    /** How many clients were connected when the server stopped, as far as that is known. */
     public int clientCount() {
         return clients.size();
     }
@@ -157,12 +193,12 @@ public final class OldStore {
      */
     List<StoredDurable> durables(String channel, long last, ReadOptions options, Consumer<String> notes)
             throws IOException {
-        if (raft != null) {
-            if (raft.lastPublished(channel) > last) {
-                notes.accept("the Raft log goes to message " + raft.lastPublished(channel) + ", the files to " + last
-                        + "; start the old server once more, and stop it in good order");
-            }
-            return raft.durables(channel);
+        if (leavesDurables) {
+            return List.of();
+        } else if (raft != null) {
+            return durables(raft, channel, last, notes);
+        } else if (clientsDamage != null) {
+            options.forgive(clientsDamage, notes);
         }
         Subscriptions subscriptions = Subscriptions.read(root.resolve(channel).resolve("subs.dat"), options, notes);
         long passing = subscriptions.passing();
@@ -170,7 +206,20 @@ public final class OldStore {
             notes.accept(passing + (passing == 1 ? " subscription is" : " subscriptions are")
                     + " not durable, and not moved: the clients subscribe again");
         }
-        return subscriptions.durables(clients);
+        return subscriptions.durables(clientsDamage == null ? clients : null);
+    }
+
+    private static List<StoredDurable> durables(RaftState raft, String channel, long last, Consumer<String> notes) {
+        long logged = raft.lastPublished(channel);
+        if (logged > last) {
+            notes.accept("the Raft log goes to message " + logged + ", the files to " + last
+                    + "; start the old server once more, and stop it in good order");
+        } else if (logged < last) {
+            notes.accept("the files go to message " + last + ", the Raft log to " + logged
+                    + "; if the old server still runs, stop it and import again. Otherwise durables may be missing, or get"
+                    + " messages again");
+        }
+        return raft.durables(channel);
     }
 
     /** Bytes of all messages, to tell how much is done. */

@@ -1,7 +1,5 @@
 package io.stanchion.node.migration;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.filestore.ChannelSnapshot;
 import io.stanchion.proto.filestore.RaftOperation;
 import io.stanchion.proto.filestore.RaftSnapshot;
@@ -11,39 +9,28 @@ import io.stanchion.proto.filestore.SubscriptionSnapshot;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.SubscriptionRequest;
 import io.stanchion.proto.stan.UnsubscribeRequest;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The durables of a node of a cluster. They are nowhere but in its Raft log: the last snapshot, and the entries behind it, which are replayed
- * here. The members of a queue group are not told apart, because their clients come anew.
+ * The durables of a node of a cluster. They are nowhere but in its {@link RaftLog}: the last snapshot, and the entries behind it, which are
+ * replayed here. The members of a queue group are not told apart, because their clients come anew.
  */
 final class RaftState {
-    private static final String LOG = "raft.log";
-
-    /** Term, index and time. */
-    private static final Pattern SNAPSHOT = Pattern.compile("\\d+-(\\d+)-\\d+");
-
     private final Map<String, Map<Name, Durable>> channels = new TreeMap<>();
     private final Map<String, Long> lastPublished = new HashMap<>();
 
     /** By ack inbox: which durable a subscriber belongs to. */
     private final Map<String, Member> members = new HashMap<>();
+
+    private boolean isIncomplete;
+
+    /** Nothing was replayed since entries were missing. */
+    private boolean isDoubted;
 
     private record Name(String clientId, String durableName, String queueGroup) implements Comparable<Name> {
         private static final Comparator<Name> ORDER = Comparator.comparing(Name::clientId)
@@ -59,79 +46,10 @@ final class RaftState {
     private record Member(String clientId, String channel, Name name) {}
 
     private static final class Durable {
-        final TreeSet<Long> pending = new TreeSet<>();
+        final Unacknowledged pending = new Unacknowledged();
         long lastSent;
         int maxInFlight;
         int ackWaitSecs;
-    }
-
-    /**
-     * @param directory what the old server was given with -cluster_log_path, or a folder in it
-     * @throws IOException with a sentence for the operator
-     */
-    static RaftState read(Path directory, String clusterId, String passphrase) throws IOException {
-        Path folder = Files.exists(directory.resolve(LOG)) ? directory : directory.resolve(clusterId);
-        Path log = folder.resolve(LOG);
-        if (!Files.exists(log)) {
-            throw new IOException(
-                    directory + " holds no Raft log of the cluster " + clusterId + ": there is no file " + log);
-        }
-        RaftState state = new RaftState();
-        long snapshotIndex = state.readSnapshot(folder.resolve("snapshots"));
-        PayloadCipher cipher = passphrase.isEmpty() ? null : PayloadCipher.ofRaftLog(passphrase);
-        try (BoltFile entries = new BoltFile(log)) {
-            entries.forEach("logs", (key, value) -> {
-                long index = key.duplicate().order(ByteOrder.BIG_ENDIAN).getLong();
-                if (index > snapshotIndex) {
-                    state.replay(RaftEntry.parse(value), cipher, log, index);
-                }
-            });
-        }
-        return state;
-    }
-
-    /** Returns the index of the last entry that the newest snapshot covers; 0 if there is none. */
-    private long readSnapshot(Path folder) throws IOException {
-        long newest = 0;
-        Path found = null;
-        if (Files.isDirectory(folder)) {
-            try (Stream<Path> snapshots = Files.list(folder)) {
-                for (Path snapshot : snapshots.toList()) {
-                    Matcher name = SNAPSHOT.matcher(String.valueOf(snapshot.getFileName()));
-                    if (name.matches() && Long.parseLong(name.group(1)) > newest) {
-                        newest = Long.parseLong(name.group(1));
-                        found = snapshot.resolve("state.bin");
-                    }
-                }
-            }
-        }
-        if (found != null) {
-            ByteBuffer state = ByteBuffer.wrap(Files.readAllBytes(found)).order(ByteOrder.LITTLE_ENDIAN);
-            int length = state.getInt();
-            if (length > state.remaining()) {
-                throw new DamagedFileException(found, 0, "the snapshot is incomplete");
-            }
-            RaftSnapshot.parseFrom(ByteString.copyFrom(state, length))
-                    .getChannelsList()
-                    .forEach(this::restore);
-        }
-        return newest;
-    }
-
-    private void restore(ChannelSnapshot snapshot) {
-        lastPublished.put(snapshot.getChannel(), snapshot.getLast());
-        for (SubscriptionSnapshot subscription : snapshot.getSubscriptionsList()) {
-            SubState state = subscription.getState();
-            if (StoredDurable.isDurable(state)) {
-                Name name = name(state.getClientId(), state.getDurableName(), state.getQueueGroup());
-                Durable durable = durable(snapshot.getChannel(), name);
-                durable.lastSent = Math.max(durable.lastSent, state.getLastSent());
-                durable.maxInFlight = state.getMaxInFlight();
-                durable.ackWaitSecs = state.getAckWaitSecs();
-                durable.pending.addAll(subscription.getPendingList());
-                members.put(state.getAckInbox(), new Member(state.getClientId(), snapshot.getChannel(), name));
-            }
-        }
     }
 
     /** @param queue {@code durable:group} for a durable queue group */
@@ -147,25 +65,40 @@ final class RaftState {
                 .computeIfAbsent(name, unknown -> new Durable());
     }
 
-    // Replaying
-
-    private void replay(RaftEntry entry, @Nullable PayloadCipher cipher, Path log, long index) throws IOException {
-        if (entry.type() != RaftEntry.COMMAND || entry.data().isEmpty()) {
+    /** Entries are missing here. They may have said that a message was sent, so only an ack behind them shows that a durable has it. */
+    void missEntries() {
+        isIncomplete = true;
+        if (isDoubted) {
             return;
         }
-        try {
-            ByteString data = entry.data();
-            replay(RaftOperation.parseFrom(
-                    cipher == null ? data : ByteString.copyFrom(cipher.decrypt(data.toByteArray()))));
-        } catch (GeneralSecurityException | InvalidProtocolBufferException e) {
-            throw new IOException(
-                    log + ": entry " + index
-                            + " cannot be read; if the store is encrypted, is it the key of the old server?",
-                    e);
+        isDoubted = true;
+        for (Map<Name, Durable> durables : channels.values()) {
+            durables.values().forEach(durable -> durable.pending.addAllAfter(durable.lastSent));
         }
     }
 
-    private void replay(RaftOperation operation) {
+    void restore(RaftSnapshot snapshot) {
+        snapshot.getChannelsList().forEach(this::restore);
+    }
+
+    private void restore(ChannelSnapshot snapshot) {
+        lastPublished.put(snapshot.getChannel(), snapshot.getLast());
+        for (SubscriptionSnapshot subscription : snapshot.getSubscriptionsList()) {
+            SubState state = subscription.getState();
+            if (StoredDurable.isDurable(state)) {
+                Name name = name(state.getClientId(), state.getDurableName(), state.getQueueGroup());
+                Durable durable = durable(snapshot.getChannel(), name);
+                durable.lastSent = Math.max(durable.lastSent, state.getLastSent());
+                durable.maxInFlight = state.getMaxInFlight();
+                durable.ackWaitSecs = state.getAckWaitSecs();
+                subscription.getPendingList().forEach(durable.pending::add);
+                members.put(state.getAckInbox(), new Member(state.getClientId(), snapshot.getChannel(), name));
+            }
+        }
+    }
+
+    void replay(RaftOperation operation) {
+        isDoubted = false;
         switch (operation.getType()) {
             case PUBLISH -> {
                 for (MsgProto message : operation.getPublish().getMessagesList()) {
@@ -203,7 +136,9 @@ final class RaftState {
         Durable durable = durable(request.getSubject(), name);
         durable.maxInFlight = request.getMaxInFlight();
         durable.ackWaitSecs = request.getAckWaitInSecs();
-        if (isNew) {
+        if (isNew && isIncomplete) {
+            durable.pending.addAllAfter(0); // it may be an old one that comes back
+        } else if (isNew) {
             durable.lastSent = behindStart(request);
         }
         members.put(ackInbox, new Member(request.getClientId(), request.getSubject(), name));
@@ -227,8 +162,13 @@ final class RaftState {
         Member member = members.get(update.getAckInbox());
         if (member != null) {
             Durable durable = durable(member.channel, member.name);
-            durable.pending.addAll(update.getSentList());
-            update.getSentList().forEach(sent -> durable.lastSent = Math.max(durable.lastSent, sent));
+            for (long sent : update.getSentList()) {
+                if (isIncomplete && sent <= durable.lastSent && !durable.pending.contains(sent)) {
+                    durable.pending.addAllAfter(0); // it has ended, and another one has its name
+                }
+                durable.pending.add(sent);
+                durable.lastSent = Math.max(durable.lastSent, sent);
+            }
             update.getAcknowledgedList().forEach(durable.pending::remove);
         }
     }
@@ -254,7 +194,7 @@ final class RaftState {
                         name.durableName,
                         name.queueGroup,
                         state.lastSent,
-                        state.pending,
+                        state.pending.upTo(state.lastSent),
                         state.maxInFlight,
                         state.ackWaitSecs)));
         return durables;

@@ -6,13 +6,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.CRC32;
 
 /**
  * Reads the records of one file of the old store. All numbers in it are little-endian: a version (4 bytes), then for each record its length
- * (4), the CRC-32 of its content (4), and the content. Where records have types, the type is the highest byte of the length.
+ * (4), the CRC-32 of its content (4), and the content. What cannot be read is reported once, and can be stepped over.
  */
 final class RecordFile implements Closeable {
     static final int VERSION_LENGTH = 4;
@@ -20,13 +22,18 @@ final class RecordFile implements Closeable {
 
     private static final int VERSION = 1;
     private static final int BUFFER_BYTES = 1 << 20;
+    /** No NATS server takes a larger message, and a wrong length must not fill the memory. */
+    private static final int CONTENT_BYTES_MAX = 65 << 20;
+
     private static final int TYPE_SHIFT = 24;
+    private static final int TYPE_MAX = 5;
 
     private final Path file;
-    private final boolean isTyped;
+    private final Form form;
     private final long fileLength;
-    private final InputStream in;
+    private final SeekableByteChannel channel;
     private final CRC32 crc = new CRC32();
+    private InputStream in;
     private byte[] content = new byte[1 << 10];
     private int length;
     private int type;
@@ -34,22 +41,94 @@ final class RecordFile implements Closeable {
     private long next;
     private boolean isCut;
 
-    RecordFile(Path file, boolean isTyped) throws IOException {
+    /** What the first number of a record says. */
+    enum Form {
+        /** Its length. */
+        PLAIN {
+            @Override
+            int length(int first) {
+                return first;
+            }
+
+            @Override
+            boolean hasType(int first) {
+                return true;
+            }
+        },
+
+        /** Its type in the highest byte, and its length. */
+        TYPED {
+            @Override
+            int length(int first) {
+                return first & ((1 << TYPE_SHIFT) - 1);
+            }
+
+            @Override
+            boolean hasType(int first) {
+                int type = first >>> TYPE_SHIFT;
+                return type > 0 && type <= TYPE_MAX;
+            }
+        };
+
+        abstract int length(int first);
+
+        abstract boolean hasType(int first);
+    }
+
+    RecordFile(Path file, Form form) throws IOException {
         this.file = file;
-        this.isTyped = isTyped;
+        this.form = form;
         this.fileLength = Files.size(file);
-        this.in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
-        if (fileLength > 0) {
+        this.channel = Files.newByteChannel(file);
+        this.in = newStream();
+    }
+
+    private InputStream newStream() {
+        return new BufferedInputStream(Channels.newInputStream(channel), BUFFER_BYTES);
+    }
+
+    /**
+     * Steps to the next record. Returns false at the end, which can also be a record that was written in part, or space that was reserved
+     * and never written.
+     *
+     * @throws DamagedFileException if there is something else; the next call steps to the next whole record
+     */
+    boolean next() throws IOException {
+        if (next == 0) {
             readVersion();
         }
+        if (next + HEADER_LENGTH > fileLength) {
+            isCut = next < fileLength;
+            return false;
+        }
+        ByteBuffer header = numbers(in.readNBytes(HEADER_LENGTH));
+        int first = header.getInt();
+        int checksum = header.getInt();
+        offset = next;
+        length = form.length(first);
+        boolean isEmpty = first == 0 && checksum == 0;
+        if (isEmpty || length < 0 || length > Math.min(CONTENT_BYTES_MAX, fileLength - next - HEADER_LENGTH)) {
+            if (stepOver()) {
+                throw new DamagedFileException(file, offset, "there is no record, but others follow");
+            }
+            isCut = !isEmpty;
+            return false;
+        }
+        type = first >>> TYPE_SHIFT;
+        next += HEADER_LENGTH + length;
+        if (!readContent(checksum)) {
+            if (!stepOver()) {
+                next = fileLength;
+            }
+            throw new DamagedFileException(file, offset, "the record does not match its checksum");
+        }
+        return true;
     }
 
     private void readVersion() throws IOException {
         byte[] version = in.readNBytes(VERSION_LENGTH);
-        next = VERSION_LENGTH;
-        isCut = version.length < VERSION_LENGTH;
-        if (!isCut && numbers(version).getInt() != VERSION) {
-            close();
+        next = version.length;
+        if (version.length == VERSION_LENGTH && numbers(version).getInt() != VERSION) {
             throw new DamagedFileException(
                     file, 0, "this is no file of nats-streaming-server, or of an unknown version");
         }
@@ -60,44 +139,28 @@ final class RecordFile implements Closeable {
     }
 
     /**
-     * Steps to the next record. Returns false at the end, which can also be a record that was written in part, or space that was reserved
-     * and never written.
-     *
-     * @throws DamagedFileException if the content does not match its checksum; the next call steps over it
+     * Moves to the next record that is not damaged; returns false if there is none. The length of the present one may be wrong, so it does not tell
+     * where the next one begins.
      */
-    boolean next() throws IOException {
-        if (isCut || next + HEADER_LENGTH > fileLength) {
-            isCut |= next < fileLength;
+    private boolean stepOver() throws IOException {
+        long found = new RecordSearch(channel, form).next(offset + 1);
+        if (found < 0) {
             return false;
         }
-        ByteBuffer header = numbers(in.readNBytes(HEADER_LENGTH));
-        int first = header.getInt();
-        int checksum = header.getInt();
-        if (first == 0 && checksum == 0) {
-            return false;
-        }
-        type = isTyped ? first >>> TYPE_SHIFT : 0;
-        length = isTyped ? first & ((1 << TYPE_SHIFT) - 1) : first;
-        if (length < 0 || length > fileLength - next - HEADER_LENGTH) {
-            isCut = true;
-            return false;
-        }
-        offset = next;
-        next += HEADER_LENGTH + length;
-        readContent(checksum);
+        next = found;
+        channel.position(next);
+        in = newStream();
         return true;
     }
 
-    private void readContent(int checksum) throws IOException {
+    private boolean readContent(int checksum) throws IOException {
         if (content.length < length) {
             content = new byte[Math.max(length, 2 * content.length)];
         }
         in.readNBytes(content, 0, length);
         crc.reset();
         crc.update(content, 0, length);
-        if ((int) crc.getValue() != checksum) {
-            throw new DamagedFileException(file, offset, "the record does not match its checksum");
-        }
+        return (int) crc.getValue() == checksum;
     }
 
     Path file() {
@@ -134,6 +197,6 @@ final class RecordFile implements Closeable {
 
     @Override
     public void close() throws IOException {
-        in.close();
+        channel.close();
     }
 }

@@ -10,14 +10,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** The subscriptions of one channel: {@code subs.dat} is a log of what happened to them, which is replayed here. */
+/**
+ * The subscriptions of one channel: {@code subs.dat} is a log of what happened to them, which is replayed here. A record that cannot be read may
+ * have said that a message was sent and not acknowledged. Then only an ack shows that a durable has a message.
+ */
 final class Subscriptions {
     private static final int NEW = 1;
     private static final int CHANGED = 2;
@@ -27,10 +32,22 @@ final class Subscriptions {
 
     private final TreeMap<Long, Entry> entries = new TreeMap<>();
 
+    /** By {@link #key}: all sequences without an ack in this file. */
+    private final Map<String, Unacknowledged> possible = new HashMap<>();
+
+    /** Keys of plain durables that began behind the last damaged record. A queue group may be older than its members. */
+    private final Set<String> intact = new HashSet<>();
+
+    private boolean isDamaged;
+
     /** @param pending sent and not acknowledged */
-    record Entry(SubState state, TreeSet<Long> pending) {
+    private record Entry(SubState state, Unacknowledged pending) {
         Entry with(SubState changed) {
             return new Entry(changed, pending);
+        }
+
+        boolean isOf(String queueGroup) {
+            return state.getQueueGroup().equals(queueGroup);
         }
     }
 
@@ -38,7 +55,7 @@ final class Subscriptions {
     static Subscriptions read(Path file, ReadOptions options, Consumer<String> notes) throws IOException {
         Subscriptions read = new Subscriptions();
         if (Files.exists(file)) {
-            try (RecordFile records = new RecordFile(file, true)) {
+            try (RecordFile records = new RecordFile(file, RecordFile.Form.TYPED)) {
                 while (read.readNext(records, options, notes)) {}
                 if (records.cutBytes() > 0) {
                     notes.accept(file + ", offset " + records.end() + ": left out the last " + records.cutBytes()
@@ -57,27 +74,26 @@ final class Subscriptions {
             }
             apply(records);
         } catch (DamagedFileException e) {
-            if (!options.skipsDamaged()) {
-                throw e;
-            }
-            notes.accept(e.getMessage() + "; the durables may be incomplete, or get messages again");
+            options.forgive(e, note -> notes.accept(note + "; the durables may be incomplete, or get messages again"));
+            isDamaged = true;
+            intact.clear();
         }
         return true;
+    }
+
+    /** The ID of a plain durable, which it keeps when its client comes back, or the name of a queue group. */
+    private static String key(SubState state) {
+        return state.getQueueGroup().isEmpty() ? Long.toString(state.getId()) : state.getQueueGroup();
     }
 
     private void apply(RecordFile record) throws IOException {
         ByteString content = ByteString.copyFrom(record.content(), 0, record.length());
         try {
             switch (record.type()) {
-                case NEW, CHANGED -> put(SubState.parseFrom(content));
-                case DELETED -> entries.remove(SubStateDelete.parseFrom(content).getId());
-                case ACKNOWLEDGED -> {
-                    SubStateUpdate update = SubStateUpdate.parseFrom(content);
-                    Entry entry = entries.get(update.getId());
-                    if (entry != null) {
-                        entry.pending.remove(update.getSequence());
-                    }
-                }
+                case NEW -> begin(SubState.parseFrom(content));
+                case CHANGED -> put(SubState.parseFrom(content));
+                case DELETED -> end(SubStateDelete.parseFrom(content).getId());
+                case ACKNOWLEDGED -> acknowledge(SubStateUpdate.parseFrom(content));
                 case SENT -> send(SubStateUpdate.parseFrom(content));
                 default ->
                     throw new DamagedFileException(
@@ -88,8 +104,44 @@ final class Subscriptions {
         }
     }
 
+    private void begin(SubState state) {
+        put(state);
+        if (state.getQueueGroup().isEmpty()) {
+            intact.add(key(state));
+        }
+    }
+
     private void put(SubState state) {
-        entries.merge(state.getId(), new Entry(state, new TreeSet<>()), (known, changed) -> known.with(state));
+        entries.merge(state.getId(), new Entry(state, new Unacknowledged()), (known, changed) -> known.with(state));
+    }
+
+    private void end(long id) {
+        Entry ended = entries.remove(id);
+        if (ended == null) {
+            return;
+        }
+        String group = ended.state.getQueueGroup();
+        if (group.isEmpty() || entries.values().stream().noneMatch(other -> other.isOf(group))) {
+            possible.remove(key(ended.state)); // another group can take the name
+        }
+    }
+
+    private void acknowledge(SubStateUpdate update) {
+        Entry entry = entries.get(update.getId());
+        if (entry != null) {
+            entry.pending.remove(update.getSequence());
+            if (StoredDurable.isDurable(entry.state)) {
+                possible(entry.state).remove(update.getSequence());
+            }
+        }
+    }
+
+    private Unacknowledged possible(SubState state) {
+        return possible.computeIfAbsent(key(state), unknown -> {
+            Unacknowledged all = new Unacknowledged();
+            all.addAllAfter(0);
+            return all;
+        });
     }
 
     private void send(SubStateUpdate update) {
@@ -109,10 +161,11 @@ final class Subscriptions {
     /**
      * Everything that outlives its client.
      *
-     * @param clients those that were connected when the old server stopped. A member of a queue group that belongs to no client was left
-     *     behind by a fault of old versions; its group does not need it
+     * @param clients those that were connected when the old server stopped; null if that is not known. A member of a queue group that belongs
+     *     to no client was left behind by a fault of old versions; its group does not need it
      */
-    List<StoredDurable> durables(Set<String> clients) {
+    List<StoredDurable> durables(@Nullable Set<String> clients) {
+        isDamaged |= clients == null; // a group may have members that it should not have
         List<StoredDurable> durables = new ArrayList<>();
         Map<String, List<Entry>> groups = new TreeMap<>();
         for (Entry entry : entries.values()) {
@@ -121,14 +174,38 @@ final class Subscriptions {
                 continue;
             }
             if (state.getQueueGroup().isEmpty()) {
-                durables.add(StoredDurable.of(List.of(entry)));
-            } else if (state.getClientId().isEmpty() || clients.contains(state.getClientId())) {
+                durables.add(durableOf(List.of(entry)));
+            } else if (state.getClientId().isEmpty() || clients == null || clients.contains(state.getClientId())) {
                 groups.computeIfAbsent(state.getQueueGroup(), name -> new ArrayList<>())
                         .add(entry);
             }
         }
-        groups.values().stream().map(StoredDurable::of).forEach(durables::add);
+        groups.values().stream().map(this::durableOf).forEach(durables::add);
         return durables;
+    }
+
+    /** @param members all members of a queue group; a plain durable has exactly one */
+    private StoredDurable durableOf(Collection<Entry> members) {
+        SubState first = members.iterator().next().state;
+        String queue = first.getQueueGroup();
+        int colon = queue.indexOf(':'); // a durable's name has none
+        Unacknowledged pending = new Unacknowledged();
+        long lastSent = 0;
+        for (Entry member : members) {
+            pending.addAll(member.pending);
+            lastSent = Math.max(lastSent, member.state.getLastSent());
+        }
+        if (isDamaged && !intact.contains(key(first))) {
+            pending.addAll(possible(first));
+        }
+        return new StoredDurable(
+                queue.isEmpty() ? first.getClientId() : "",
+                queue.isEmpty() ? first.getDurableName() : queue.substring(0, Math.max(0, colon)),
+                queue.substring(colon + 1),
+                lastSent,
+                pending.upTo(lastSent),
+                first.getMaxInFlight(),
+                first.getAckWaitSecs());
     }
 
     /** How many subscriptions end with their clients. */

@@ -7,6 +7,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.gateway.security.NativeCryptography;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -39,6 +40,7 @@ final class LimitedPort implements AutoCloseable {
             if (count <= 0) {
                 return count;
             }
+            NativeCryptography.begin(); // an import or a backup may follow, and Java's own code is too slow for them
             SocketChannel connection = (SocketChannel) accepted.get(accepted.size() - 1);
             InetAddress from = connection.remoteAddress().getAddress();
             if (quota.take(from)) {

@@ -5,16 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.SubState;
 import io.stanchion.proto.filestore.SubStateDelete;
 import io.stanchion.proto.filestore.SubStateUpdate;
+import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.raftsm.delivery.SequenceRanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +123,35 @@ class OldStoreTest {
         assertThat(read(root, "orders", SKIPPING)).containsExactly("1 order 1", "2 ", "3 order 3");
     }
 
+    /** A length of 200 reaches behind message 3, one of 2^24 behind the end of the file, and zeros look like the end. */
+    @ParameterizedTest
+    @ValueSource(strings = {"c8000000", "00000001", "0000000000000000", "ffffffff"})
+    void shouldGoOnAtTheNextMessageWhereverADamagedOneEnds(String header) throws Exception {
+        StoreWriter.File file = new StoreWriter(root).file("orders/msgs.1.dat").untyped(message(1));
+        int damaged = file.length();
+        file.untyped(message(2)).untyped(message(3)).untyped(message(4)).bytes(new byte[300]);
+        Path path = root.resolve("orders/msgs.1.dat");
+        byte[] bytes = Files.readAllBytes(path);
+        byte[] wrong = HexFormat.of().parseHex(header);
+        System.arraycopy(wrong, 0, bytes, damaged, wrong.length);
+        Files.write(path, bytes);
+
+        assertThatThrownBy(() -> read(root, "orders", STRICT)).hasMessageContaining("msgs.1.dat, offset " + damaged);
+        assertThat(read(root, "orders", SKIPPING)).containsExactly("1 order 1", "2 ", "3 order 3", "4 order 4");
+    }
+
+    @Test
+    void shouldReadOnBehindADamagedVersion() throws Exception {
+        new StoreWriter(root).file("orders/msgs.1.dat").untyped(message(1));
+        Path path = root.resolve("orders/msgs.1.dat");
+        byte[] bytes = Files.readAllBytes(path);
+        bytes[0] = 2;
+        Files.write(path, bytes);
+
+        assertThatThrownBy(() -> read(root, "orders", STRICT)).hasMessageContaining("or of an unknown version");
+        assertThat(read(root, "orders", SKIPPING)).containsExactly("1 order 1");
+    }
+
     @Test
     void shouldNotLeaveSequencesToNewMessagesThatTheOldServerHasUsed() throws Exception {
         StoreWriter writer = new StoreWriter(root);
@@ -185,39 +217,117 @@ class OldStoreTest {
 
         assertThat(durables)
                 .containsExactly(
-                        new StoredDurable("alice", "d", "", 7, new TreeSet<>(List.of(4L, 7L)), 0, 0),
-                        new StoredDurable("", "q", "g", 9, new TreeSet<>(List.of(9L)), 0, 0));
-        assertThat(durables.get(0).pendingPairs()).containsExactly(4L, 0L, 7L, 0L);
+                        new StoredDurable("alice", "d", "", 7, SequenceRanges.fromPairs(List.of(4L, 0L, 7L, 0L)), 0, 0),
+                        new StoredDurable("", "q", "g", 9, SequenceRanges.of(9, 9), 0, 0));
     }
 
+    /** The lost record may have said that any message without an ack was sent to alice. */
     @Test
-    void shouldLeaveOutDamagedRecordsOfSubscriptionsIfAsked() throws Exception {
+    void shouldSendEverythingAgainWithoutAnAckWhereARecordIsMissing() throws Exception {
         StoreWriter.File file = new StoreWriter(root)
                 .file("orders/subs.dat")
-                .typed(
-                        1,
-                        SubState.newBuilder()
-                                .setId(1)
-                                .setClientId("alice")
-                                .setDurableName("d")
-                                .build());
+                .typed(1, durable(1, "d").toBuilder().setLastSent(5).build())
+                .typed(4, update(1, 2));
         int damaged = file.length();
-        file.typed(5, update(1, 4)).typed(5, update(1, 5));
+        file.typed(5, update(1, 4))
+                .typed(5, update(1, 6))
+                .typed(5, update(1, 7))
+                .typed(4, update(1, 6))
+                .typed(1, durable(2, "later").toBuilder().setLastSent(6).build())
+                .typed(5, update(2, 7));
         Path path = root.resolve("orders/subs.dat");
         byte[] bytes = Files.readAllBytes(path);
         bytes[damaged + 9] ^= 1;
         Files.write(path, bytes);
         OldStore store = OldStore.open(root);
 
-        assertThatThrownBy(() -> store.durables("orders", 5, STRICT, notes::add))
+        assertThatThrownBy(() -> store.durables("orders", 7, STRICT, notes::add))
                 .hasMessageContaining("subs.dat, offset " + damaged);
-        assertThat(store.durables("orders", 5, SKIPPING, notes::add))
-                .containsExactly(new StoredDurable("alice", "d", "", 5, new TreeSet<>(List.of(5L)), 0, 0));
+        assertThat(store.durables("orders", 7, SKIPPING, notes::add))
+                .containsExactly(
+                        new StoredDurable(
+                                "alice", "d", "", 7, SequenceRanges.fromPairs(List.of(1L, 0L, 3L, 2L, 7L, 0L)), 0, 0),
+                        new StoredDurable("alice", "later", "", 7, SequenceRanges.of(7, 7), 0, 0));
         assertThat(notes).singleElement().asString().contains("subs.dat, offset " + damaged);
+    }
+
+    private static SubState durable(long id, String name) {
+        return SubState.newBuilder()
+                .setId(id)
+                .setClientId("alice")
+                .setDurableName(name)
+                .build();
     }
 
     private static SubStateUpdate update(long id, long sequence) {
         return SubStateUpdate.newBuilder().setId(id).setSequence(sequence).build();
+    }
+
+    @Test
+    void shouldTakeTheDurablesOfAClusterFromItsRaftLog() throws Exception {
+        OldStore store = OldStore.open(SAMPLES.resolve("cluster/store"));
+        assertThat(store.isOfCluster()).isTrue();
+
+        store.readRaftLog(SAMPLES.resolve("cluster/raft"), STRICT, notes::add);
+        assertThat(store.durables("orders", 6, STRICT, notes::add)).hasSize(2);
+        assertThat(notes).isEmpty();
+
+        store.durables("orders", 5, STRICT, notes::add);
+        store.durables("orders", 7, STRICT, notes::add);
+        assertThat(notes)
+                .satisfiesExactly(
+                        note -> assertThat(note).startsWith("the Raft log goes to message 6, the files to 5"),
+                        note -> assertThat(note).startsWith("the files go to message 7, the Raft log to 6"));
+
+        store.leaveDurables();
+        assertThat(store.durables("orders", 6, STRICT, notes::add)).isEmpty();
+    }
+
+    @Test
+    void shouldSayWhatToDoAboutADamagedRaftLog() throws Exception {
+        OldStore store = OldStore.open(SAMPLES.resolve("cluster/store"));
+        Files.write(root.resolve("raft.log"), new byte[10]);
+
+        assertThatThrownBy(() -> store.readRaftLog(root, STRICT, notes::add))
+                .hasMessageContainingAll(
+                        "raft.log: this is no", "name the Raft log of another node, or say --skip-damaged");
+        store.readRaftLog(root, SKIPPING, notes::add);
+        assertThat(notes).singleElement().asString().endsWith("; durables may be missing, or get messages again");
+    }
+
+    /** It tells which members of a queue group are real. */
+    @Test
+    void shouldDoubtAQueueGroupIfTheListOfClientsIsDamaged() throws Exception {
+        StoreWriter writer = new StoreWriter(root);
+        writer.file("clients.dat").typed(9, ClientInfo.getDefaultInstance());
+        SubState member = SubState.newBuilder()
+                .setId(2)
+                .setClientId("bob")
+                .setQueueGroup("q:g")
+                .setIsDurable(true)
+                .setLastSent(3)
+                .build();
+        writer.file("orders/subs.dat").typed(1, member).typed(4, update(2, 2));
+        OldStore store = OldStore.open(root);
+
+        assertThatThrownBy(() -> store.durables("orders", 3, STRICT, notes::add))
+                .hasMessageContaining("clients.dat, offset 4: there is no record of type 9");
+        assertThat(store.durables("orders", 3, SKIPPING, notes::add))
+                .containsExactly(
+                        new StoredDurable("", "q", "g", 3, SequenceRanges.fromPairs(List.of(1L, 0L, 3L, 0L)), 0, 0));
+    }
+
+    @Test
+    void shouldNotTakeAWrongKeyForDamage() throws Exception {
+        StoreWriter.File file = new StoreWriter(root).file("orders/msgs.1.dat").untyped(message(1));
+        MsgProto encrypted = message(2).toBuilder()
+                .setData(ByteString.copyFrom(new byte[] {1}).concat(ByteString.copyFrom(new byte[40])))
+                .build();
+        file.untyped(encrypted);
+
+        // Message 1 is older than the encryption, and says nothing about the key.
+        assertThatThrownBy(() -> read(root, "orders", new ReadOptions("other", true)))
+                .hasMessageContaining("is it the key of the old server?");
     }
 
     @Test

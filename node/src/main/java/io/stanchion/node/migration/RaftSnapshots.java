@@ -1,0 +1,105 @@
+package io.stanchion.node.migration;
+
+import io.stanchion.proto.filestore.RaftSnapshot;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshots of a node of a cluster. Each has a folder, with the state, and a description in JSON that holds a checksum of the state.
+ */
+final class RaftSnapshots {
+    /** Term, index and time. */
+    private static final Pattern NAME = Pattern.compile("\\d+-(\\d{1,18})-\\d+");
+
+    private static final Pattern CHECKSUM = Pattern.compile("\"CRC\":\"([A-Za-z0-9+/]{11}=)\"");
+
+    /** CRC-64 of ECMA-182, for the lowest bit first. */
+    private static final long POLYNOMIAL = 0xC96C5795D7870F42L;
+
+    private final List<Named> all;
+
+    /** Why the newest one is of no use; empty if it can be read. */
+    private String damage = "";
+
+    private record Named(Path folder, long index) {}
+
+    /** @param index the last entry of the log that it contains */
+    record Snapshot(RaftSnapshot state, long index) {}
+
+    /** @param folder may be missing */
+    RaftSnapshots(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            all = List.of();
+            return;
+        }
+        try (Stream<Path> folders = Files.list(folder)) {
+            all = folders.flatMap(RaftSnapshots::named)
+                    .sorted(Comparator.comparingLong(Named::index).reversed())
+                    .toList();
+        }
+    }
+
+    private static Stream<Named> named(Path folder) {
+        Matcher name = NAME.matcher(String.valueOf(folder.getFileName()));
+        return name.matches() ? Stream.of(new Named(folder, Long.parseLong(name.group(1)))) : Stream.empty();
+    }
+
+    /**
+     * The newest snapshot that is not damaged; null if there is none. An older one is good enough if the log still holds
+     * all entries since then.
+     */
+    @Nullable
+    Snapshot newest() {
+        for (Named snapshot : all) {
+            try {
+                return new Snapshot(read(snapshot.folder), snapshot.index);
+            } catch (IOException e) {
+                damage = damage.isEmpty()
+                        ? "the snapshot " + snapshot.folder + " cannot be read: " + e.getMessage()
+                        : damage;
+            }
+        }
+        return null;
+    }
+
+    String damage() {
+        return damage;
+    }
+
+    private static RaftSnapshot read(Path folder) throws IOException {
+        byte[] state = Files.readAllBytes(folder.resolve("state.bin"));
+        Matcher checksum = CHECKSUM.matcher(Files.readString(folder.resolve("meta.json")));
+        if (!checksum.find()
+                || ByteBuffer.wrap(Base64.getDecoder().decode(checksum.group(1)))
+                                .getLong()
+                        != crc(state)) {
+            throw new IOException("it does not match its checksum");
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
+        if (bytes.remaining() < Integer.BYTES || bytes.getInt() != bytes.remaining()) {
+            throw new IOException("it is incomplete");
+        }
+        return RaftSnapshot.parseFrom(bytes);
+    }
+
+    private static long crc(byte[] bytes) {
+        long crc = -1;
+        for (byte next : bytes) {
+            crc ^= next & 0xff;
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                crc = (crc & 1) == 0 ? crc >>> 1 : crc >>> 1 ^ POLYNOMIAL;
+            }
+        }
+        return ~crc;
+    }
+}

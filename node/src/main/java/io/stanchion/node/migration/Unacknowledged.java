@@ -1,0 +1,50 @@
+package io.stanchion.node.migration;
+
+import io.stanchion.raftsm.delivery.Pending;
+import io.stanchion.raftsm.delivery.Pending.Range;
+import io.stanchion.raftsm.delivery.SequenceRanges;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Messages that a durable of the old server was sent, and has not acknowledged. Where records are missing, every later message may be one of
+ * them, until its ack is found.
+ */
+final class Unacknowledged {
+    private final Pending sequences = new Pending();
+
+    void add(long sequence) {
+        add(sequence, sequence);
+    }
+
+    void addAllAfter(long sequence) {
+        add(sequence + 1, Long.MAX_VALUE - 1);
+    }
+
+    void addAll(Unacknowledged others) {
+        others.sequences.ranges().forEach(range -> add(range.first(), range.last()));
+    }
+
+    private void add(long first, long last) {
+        sequences.remove(first, last);
+        sequences.add(new Range(first, last, 0, 0, 0));
+    }
+
+    boolean contains(long sequence) {
+        return sequences.holding(sequence) != null;
+    }
+
+    void remove(long sequence) {
+        sequences.remove(sequence, sequence);
+    }
+
+    SequenceRanges upTo(long lastSent) {
+        List<Long> pairs = new ArrayList<>();
+        for (Range range : sequences.ranges()) {
+            if (range.first() <= lastSent) {
+                pairs.addAll(List.of(range.first(), Math.min(range.last(), lastSent) - range.first()));
+            }
+        }
+        return SequenceRanges.fromPairs(pairs);
+    }
+}
