@@ -87,8 +87,11 @@ class RollingUpgradeIT {
         cluster.startAll();
         cluster.awaitReady(LIMIT);
         operate(a, 0, "create-channel", "orders");
-        assertThat(operate(a, 1, "limit-channel", "orders", "--max-msgs", "5"))
-                .startsWith("all nodes must run version 9.0.0 or a later one for this; node c runs ");
+        String refusal = await().atMost(LIMIT)
+                .until(
+                        () -> operate(a, 1, "limit-channel", "orders", "--max-msgs", "5"),
+                        said -> !said.contains("has not heard yet which nodes there are"));
+        assertThat(refusal).startsWith("all nodes must run version 9.0.0 or a later one for this; node c runs ");
 
         restart(c, next);
         await().atMost(LIMIT)

@@ -35,7 +35,7 @@ public final class CommonLevel {
     }
 
     /**
-     * @param members node IDs of the group, this node's included
+     * @param members node IDs of the group, this node's included. Empty while the log of this node does not name them yet
      * @param programs what a member runs, as far as this node is connected to it
      * @param present the level of the cluster
      * @param isLeading whether this node leads, and every member answers
@@ -78,11 +78,15 @@ public final class CommonLevel {
         if (needed <= present.getAsInt()) {
             return "";
         }
-        List<String> lacking = members.get().stream()
+        String demand = "all nodes must run version " + FeatureLevel.versionOf(needed) + " or a later one for this";
+        Collection<String> all = members.get();
+        if (all.isEmpty()) {
+            return demand + ", and this node has not heard yet which nodes there are; ask again in a moment";
+        }
+        List<String> lacking = all.stream()
                 .filter(member -> programs.apply(member).featureLevel() < needed)
                 .map(this::describe)
                 .toList();
-        String demand = "all nodes must run version " + FeatureLevel.versionOf(needed) + " or a later one for this";
         return lacking.isEmpty()
                 ? demand + ", and have begun to do so just now; ask again in a moment"
                 : demand + "; " + String.join(", ", lacking);

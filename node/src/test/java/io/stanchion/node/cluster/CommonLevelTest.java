@@ -23,8 +23,9 @@ class CommonLevelTest {
     private Runnable onAnswer = () -> {};
     private boolean isLeading = true;
     private int present;
+    private List<String> members = List.of("a", "b", "c");
     private final CommonLevel level = new CommonLevel(
-            () -> List.of("a", "b", "c"),
+            () -> members,
             node -> programs.getOrDefault(node, PeerProgram.UNKNOWN),
             () -> present,
             () -> isLeading,
@@ -79,5 +80,15 @@ class CommonLevelTest {
         assertThat(level.objection(TICK)).endsWith("ask again in a moment");
         present = 1;
         assertThat(level.objection(TICK)).isEmpty();
+    }
+
+    @Test
+    void shouldNotClaimThatAllNodesAreNewBeforeItKnowsThem() {
+        members = List.of();
+        assertThat(level.objection(TICK))
+                .isEqualTo("all nodes must run version 0.1.0 or a later one for this, and this node has not heard yet"
+                        + " which nodes there are; ask again in a moment");
+        level.look();
+        assertThat(proposed).isEmpty();
     }
 }
