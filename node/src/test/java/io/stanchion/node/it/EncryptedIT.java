@@ -8,6 +8,7 @@ import io.nats.streaming.SubscriptionOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,11 +68,19 @@ class EncryptedIT {
         return received;
     }
 
+    private static String contentOf(Path file) throws IOException {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
+        } catch (NoSuchFileException e) {
+            return ""; // a running node has deleted it
+        }
+    }
+
     private static List<String> findSecrets(Path directory) throws IOException {
         List<String> found = new ArrayList<>();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+                String content = contentOf(file);
                 Stream.of(SECRETS)
                         .filter(content::contains)
                         .forEach(secret -> found.add(secret + " in " + directory.relativize(file)));
