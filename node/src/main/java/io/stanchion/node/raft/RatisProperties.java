@@ -10,7 +10,7 @@ final class RatisProperties {
     static final int ENTRY_BYTES_MAX = 4 << 20;
 
     private static final long PREALLOCATED_BYTES_MAX = 4 << 20;
-    private static final long CACHED_BYTES = 32 << 20;
+    private static final long CACHED_BYTES = 8 << 20;
 
     private RatisProperties() {}
 
@@ -54,13 +54,18 @@ final class RatisProperties {
         properties.set("raft.server.log.appender.buffer.byte-limit", Integer.toString(ENTRY_BYTES_MAX));
     }
 
-    /** Entries of cached segments are on the heap; a follower that is a little behind is served from there. */
+    /**
+     * Entries of cached segments are on the heap: those of the open segment, and of some complete ones. When there are more, Ratis drops segments
+     * that are applied and were sent to all followers. What a slow follower needs later is read from the disk again.
+     */
     private static void segments(RaftProperties properties, long segmentBytes) {
         properties.set("raft.server.log.segment.size.max", Long.toString(segmentBytes));
         properties.set(
                 "raft.server.log.preallocated.size", Long.toString(Math.min(segmentBytes, PREALLOCATED_BYTES_MAX)));
-        properties.set("raft.server.log.segment.cache.num.max", Long.toString(CACHED_BYTES / segmentBytes));
-        properties.set("raft.server.log.segment.cache.size.max", Long.toString(CACHED_BYTES));
+        long complete = Math.max(1, CACHED_BYTES / segmentBytes);
+        properties.set("raft.server.log.segment.cache.num.max", Long.toString(complete));
+        // The open segment counts too, and one may be a little larger than planned.
+        properties.set("raft.server.log.segment.cache.size.max", Long.toString((complete + 2) * segmentBytes));
     }
 
     private static void snapshots(RaftProperties properties) {

@@ -19,7 +19,8 @@ public record LogBudget(long bytesMax, int entriesMax, long intervalNanos, boole
     /** The log works with less, but would take snapshots all the time. */
     private static final long BYTES_MIN = 16 * MIB;
 
-    private static final long SEGMENT_BYTES_MAX = 16 * MIB;
+    /** Ratis has the last two segments on the heap, so larger ones would be more work for the garbage collector. */
+    private static final long SEGMENT_BYTES_MAX = 8 * MIB;
 
     /** The budget of a member of a cluster. */
     public LogBudget(long bytesMax, int entriesMax, long intervalNanos) {

@@ -57,13 +57,17 @@ final class Replica {
      */
     record Applied(ByteString reply, List<Effect> effects, List<Observation> observations) {}
 
-    /** @param isStopping whether the node stops; then write errors are logged and not reported as faults */
-    Replica(ReplicaSetup setup, BooleanSupplier isStopping) throws IOException {
+    /**
+     * @param isStopping whether the node stops; then write errors are logged and not reported as faults
+     * @param mayDeliver whether no other node leads, as far as this one knows; then more messages stay in memory for a while
+     */
+    Replica(ReplicaSetup setup, BooleanSupplier isStopping, BooleanSupplier mayDeliver) throws IOException {
         store = Store.open(
                 setup.directory(),
                 setup.store(),
                 setup.encryption(),
                 failure -> onWriteFailure(setup.role(), isStopping.getAsBoolean(), failure));
+        store.runs().keepForDelivery(mayDeliver);
         state = store.machine();
         totals = state.totals();
         clockNanos = state.clockNanos();

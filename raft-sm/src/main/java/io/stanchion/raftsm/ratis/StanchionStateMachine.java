@@ -67,7 +67,10 @@ public final class StanchionStateMachine extends BaseStateMachine {
     private final DurationMeter applications = new DurationMeter();
     private volatile long leadingTerm = NOT_LEADING;
 
-    /** As far as Ratis has said: entries that are applied meanwhile were stamped just now, not before this process began. */
+    /**
+     * As far as Ratis has said. Entries that are applied meanwhile were stamped just now, not before this process began. And this node delivers
+     * nothing, so it keeps fewer messages in memory.
+     */
     private volatile boolean isAnotherLeading;
 
     private volatile boolean isStopping;
@@ -96,7 +99,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     private void open() throws IOException {
         Replica opened;
         try {
-            opened = new Replica(setup, () -> isStopping);
+            opened = new Replica(setup, () -> isStopping, () -> !isAnotherLeading);
         } catch (SealException | NewerVersionException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,12 @@ public final class RunStore implements RunIndex, MessageReader {
     private static final long PAGE_BYTES = 1 << 20;
     private static final long READAHEAD_BYTES = 2 << 20;
     private static final long LONG_READ_MESSAGES = 1_000;
+
+    /**
+     * This part of the memory for written runs is used while nothing is delivered. Without any, each message of a channel that holds only one
+     * would cost apply a look into the database, to trim the message before.
+     */
+    private static final int QUIET_PART = 8;
 
     /** Number of headers that are read at a time. */
     private static final int AHEAD_RUNS = 64;
@@ -36,6 +43,7 @@ public final class RunStore implements RunIndex, MessageReader {
     private final ArrayDeque<PutRun> written = new ArrayDeque<>();
 
     private long writtenBytes;
+    private volatile BooleanSupplier mayDeliver = () -> true;
 
     RunStore(Database database, StoreSettings settings) {
         this.database = database;
@@ -62,13 +70,24 @@ public final class RunStore implements RunIndex, MessageReader {
         }
     }
 
+    /**
+     * Tells how to find out whether this node may deliver messages. If not, fewer runs stay in memory after they were written. Any thread may
+     * call.
+     *
+     * @param condition the writer asks whenever it has written
+     */
+    public void keepForDelivery(BooleanSupplier condition) {
+        mayDeliver = condition;
+    }
+
     /** The writer has written these. */
     void written(List<PutRun> runs) {
         for (PutRun run : runs) {
             written.add(run);
             writtenBytes += StoredChannel.bytesOf(run);
         }
-        while (writtenBytes > recentBytesMax) {
+        long bytesMax = mayDeliver.getAsBoolean() ? recentBytesMax : recentBytesMax / QUIET_PART;
+        while (writtenBytes > bytesMax) {
             PutRun oldest = written.remove();
             writtenBytes -= StoredChannel.bytesOf(oldest);
             StoredChannel channel = channels.get(oldest.channelId());

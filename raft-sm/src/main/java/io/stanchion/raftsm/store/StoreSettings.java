@@ -3,7 +3,7 @@ package io.stanchion.raftsm.store;
 /**
  * Memory limits of a store. A run counts with its records and its overhead.
  *
- * @param recentBytes runs kept in memory after they were written
+ * @param recentBytes runs kept in memory after they were written; an eighth of it while another node leads
  * @param unwrittenBytesMax runs that wait for the writer or are with it; apply waits when there are more
  * @param readCacheBytes runs read from disk of which somebody will want the rest
  * @param memtableBytes of the messages; the small tables have a quarter of it each

@@ -14,8 +14,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * their own: the event loop that asks for them also serves the other followers.
  */
 final class LogReader {
-    /** Ratis keeps the last segments of the log in memory. Unless entries are very large, these are among them. */
-    private static final int LATEST_ENTRIES = 32;
+    /** Ratis has at least 8 MB of the log in memory. Unless entries are larger than most, these are among them. */
+    private static final int LATEST_ENTRIES = 16;
 
     /** Of the entries that are read together, if they are more than one. */
     private static final int BYTES_MAX = 4 << 20;

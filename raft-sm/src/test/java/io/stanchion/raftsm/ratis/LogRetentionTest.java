@@ -104,7 +104,7 @@ class LogRetentionTest {
     void shouldTakeAQuarterOfASmallDiskAtMostAndHaveSmallFilesThere() {
         LogBudget budget = LogBudget.defaults();
         assertThat(budget.onDisk(100L << 30)).isEqualTo(budget);
-        assertThat(budget.segmentBytes()).isEqualTo(16 << 20);
+        assertThat(budget.segmentBytes()).isEqualTo(8 << 20);
 
         LogBudget small = budget.onDisk(320 << 20);
         assertThat(small.bytesMax()).isEqualTo(80 << 20);

@@ -146,6 +146,33 @@ class RunStoreTest {
     }
 
     @Test
+    void shouldKeepAnEighthOfItInMemoryWhileThisNodeDeliversNothing() throws Exception {
+        long runBytes = 300;
+        open(new StoreSettings(8 * 2 * runBytes, 1 << 20, 0, 1 << 20, 1 << 20, 50));
+        runs.keepForDelivery(() -> false);
+        for (int i = 1; i <= 5; i++) {
+            addAndWrite(Runs.of(CHANNEL, i, 1, 10));
+        }
+        deleteRows();
+        assertThat(Runs.read(runs, CHANNEL, 4, 5)).isEqualTo(messages(4, 5, 10));
+        assertThatThrownBy(() -> Runs.read(runs, CHANNEL, 3, 5)).isInstanceOf(CorruptMessageException.class);
+
+        runs.keepForDelivery(() -> true);
+        for (int i = 6; i <= 10; i++) {
+            addAndWrite(Runs.of(CHANNEL, i, 1, 10));
+        }
+        deleteRows();
+        assertThat(Runs.read(runs, CHANNEL, 4, 10)).isEqualTo(messages(4, 10, 10));
+    }
+
+    private void deleteRows() throws RocksDBException {
+        try (WriteBatch batch = new WriteBatch()) {
+            batch.deleteRange(database.messages(), Keys.channelStart(CHANNEL), Keys.channelEnd(CHANNEL));
+            database.write(batch);
+        }
+    }
+
+    @Test
     void shouldKeepAFewTinyRunsInMemoryWhereTheirRecordsAloneWouldLeaveRoomForAll() throws Exception {
         int kept = 100;
         open(new StoreSettings(kept * StoredChannel.RUN_OVERHEAD_BYTES, 1 << 20, 0, 1 << 20, 1 << 20, 50));
@@ -157,10 +184,7 @@ class RunStoreTest {
             assertThat(Runs.read(runs, CHANNEL, i, i)).containsExactly(new Runs.Read(i, i, ByteString.EMPTY));
         }
 
-        try (WriteBatch batch = new WriteBatch()) {
-            batch.deleteRange(database.messages(), Keys.channelStart(CHANNEL), Keys.channelEnd(CHANNEL));
-            database.write(batch);
-        }
+        deleteRows();
         assertThat(Runs.read(runs, CHANNEL, 1001 - kept + 1, 1000)).hasSize(kept - 1);
         assertThatThrownBy(() -> Runs.read(runs, CHANNEL, 1000 - kept, 1000))
                 .isInstanceOf(CorruptMessageException.class);
