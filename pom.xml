@@ -12,6 +12,7 @@
   <description>A Raft-clustered, fault-tolerant NATS Streaming server</description>
 
   <modules>
+    <module>chaos-tests/testkit</module>
     <module>proto</module>
     <module>raft-sm</module>
     <module>client-gateway</module>
@@ -25,6 +26,20 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <maven.build.timestamp.format>yyyyMMdd-HHmmss.SSSZ</maven.build.timestamp.format>
+
+    <!-- The test tiers are described in CONTRIBUTING.md. -->
+    <excludedGroups>soak,previous-release</excludedGroups>
+    <seeds.fresh>0</seeds.fresh>
+    <!-- Test JVMs exit before C2 pays off. Tests block threads of the common pool, so its size must not depend on the machine. -->
+    <test.jvm.options>-Xmx1536m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8</test.jvm.options>
+    <test.jvms>2</test.jvms>
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+    <skipped.file>${maven.multiModuleProjectDirectory}/target/skipped-tests/${maven.build.timestamp}.txt</skipped.file>
+    <skipped.fail>false</skipped.fail>
+    <!-- Which release archives are packed: "none", "host" or "all". -->
+    <archives>host</archives>
 
     <ratis.version>3.3.0</ratis.version>
     <grpc.version>1.83.1</grpc.version>
@@ -38,12 +53,6 @@
     <jackson.version>2.22.4</jackson.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
     <prometheus.version>1.6.1</prometheus.version>
-    <!-- Tests, and the nodes that they start, live too short for what the second compiler costs on two cores. -->
-    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- JVMs that run tests side by side; a module whose tests mostly wait may have two. -->
-    <test.jvms>1</test.jvms>
-    <!-- Of "chaos" and "long", which take real processes and minutes; with "-Dexcluded.tests=" nothing is left out. -->
-    <excluded.tests>long</excluded.tests>
     <picocli.version>4.7.7</picocli.version>
     <jctools.version>4.0.7</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -83,6 +92,11 @@
       <dependency>
         <groupId>io.stanchion</groupId>
         <artifactId>node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stanchion</groupId>
+        <artifactId>testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -373,7 +387,12 @@
               <configurationParameters>junit.jupiter.execution.timeout.testable.method.default = 3 m</configurationParameters>
             </properties>
             <forkCount>${test.jvms}</forkCount>
-            <argLine>-Xmx1g ${test.compiler} -XX:+EnableDynamicAgentLoading -Dtest.jvm=${surefire.forkNumber}</argLine>
+            <runOrder>alphabetical</runOrder>
+            <argLine>${test.jvm.options}</argLine>
+            <systemPropertyVariables>
+              <seeds.fresh>${seeds.fresh}</seeds.fresh>
+              <skipped.file>${skipped.file}</skipped.file>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -381,17 +400,27 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <excludedGroups>${excluded.tests}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>
               <!-- What hangs shall fail, with a name. -->
-              <configurationParameters>junit.jupiter.execution.timeout.testable.method.default = 8 m</configurationParameters>
+              <configurationParameters>
+                junit.jupiter.execution.timeout.testable.method.default = 8 m
+                junit.jupiter.extensions.autodetection.enabled = true
+              </configurationParameters>
             </properties>
             <forkCount>${test.jvms}</forkCount>
-            <argLine>-Xmx1536m ${test.compiler} -Dtest.jvm=${surefire.forkNumber}</argLine>
+            <runOrder>alphabetical</runOrder>
+            <argLine>${test.jvm.options}</argLine>
+            <systemPropertyVariables>
+              <seeds.fresh>${seeds.fresh}</seeds.fresh>
+              <skipped.file>${skipped.file}</skipped.file>
+            </systemPropertyVariables>
             <environmentVariables>
-              <STANCHION_JAVA_OPTS>${test.compiler}</STANCHION_JAVA_OPTS>
+              <!-- Nodes run on the JDK of the build, with the same options on every machine. -->
+              <STANCHION_JAVA>${java.home}/bin/java</STANCHION_JAVA>
+              <STANCHION_JVM_PROFILE>small</STANCHION_JVM_PROFILE>
+              <STANCHION_BUILD>off</STANCHION_BUILD>
             </environmentVariables>
           </configuration>
           <executions>
@@ -441,28 +470,88 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <java>
-            <palantirJavaFormat>
-              <version>${palantir.version}</version>
-            </palantirJavaFormat>
-            <removeUnusedImports/>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>soak</id>
+      <properties>
+        <excludedGroups>previous-release</excludedGroups>
+        <seeds.fresh>3</seeds.fresh>
+        <archives>all</archives>
+      </properties>
+    </profile>
+    <!-- A profile, so that a quick build does not download the formatter. -->
+    <profile>
+      <id>format</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>3.11.0</version>
+            <configuration>
+              <java>
+                <palantirJavaFormat>
+                  <version>${palantir.version}</version>
+                </palantirJavaFormat>
+                <removeUnusedImports/>
+              </java>
+            </configuration>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- No static analysis and no archives. The launcher builds a checkout this way. -->
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <warnings.fail>false</warnings.fail>
+        <archives>none</archives>
+      </properties>
+      <build>
+        <!-- In the same directory, a full build would find the classes up to date and not analyze them. -->
+        <directory>${project.basedir}/target/quick</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.self="override"/>
+              <annotationProcessorPaths combine.self="override"/>
+              <proc>none</proc>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override"/>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -13,10 +13,6 @@
   <artifactId>chaos-tests</artifactId>
   <description>Real processes, real clients, real faults: the demo, the workloads and the judges</description>
 
-  <properties>
-    <test.jvms>2</test.jvms>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.stanchion</groupId>
@@ -63,6 +59,10 @@
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-core</artifactId>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stanchion</groupId>
+      <artifactId>testkit</artifactId>
     </dependency>
   </dependencies>
 
@@ -113,6 +113,11 @@
             </goals>
             <configuration>
               <target>
+                <!-- Deleted, not overwritten: running nodes keep their open files, and no outdated jar stays. -->
+                <delete file="${project.build.directory}/build.stamp"/>
+                <delete includeemptydirs="true">
+                  <fileset dir="${project.build.directory}" includes="stanchion-*/**"/>
+                </delete>
                 <ant antfile="${project.basedir}/../deploy/archives.xml" target="trim">
                   <property name="trimmed" location="${project.build.directory}/trimmed"/>
                 </ant>
@@ -128,11 +133,13 @@
             </goals>
             <configuration>
               <target>
-                <ant antfile="${project.basedir}/../deploy/archives.xml" target="archives">
+                <ant antfile="${project.basedir}/../deploy/archives.xml" target="${archives}">
                   <property name="target" location="${project.build.directory}"/>
                   <property name="release" value="stanchion-${project.version}"/>
                   <property name="layout" location="${project.build.directory}/stanchion-${project.version}"/>
                 </ant>
+                <!-- The launcher rebuilds if a source file is newer than this one. -->
+                <touch file="${project.build.directory}/build.stamp" datetime="${maven.build.timestamp}" pattern="${maven.build.timestamp.format}"/>
               </target>
             </configuration>
           </execution>
@@ -147,7 +154,41 @@
               <target>
                 <exec executable="${project.basedir}/../deploy/bin/stanchion" failonerror="false">
                   <arg value="prepare"/>
+                  <env key="STANCHION_JAVA" value="${java.home}/bin/java"/>
+                  <env key="STANCHION_JVM_PROFILE" value="small"/>
+                  <env key="STANCHION_BUILD" value="off"/>
                 </exec>
+              </target>
+            </configuration>
+          </execution>
+          <!-- This module is built last, so these end "mvn test" and "mvn verify". -->
+          <execution>
+            <id>skipped-unit-tests</id>
+            <phase>test</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="${project.basedir}/testkit/skipped-tests.xml">
+                  <property name="list" location="${skipped.file}"/>
+                  <property name="strict" value="${skipped.fail}"/>
+                </ant>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>skipped-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="${project.basedir}/testkit/skipped-tests.xml">
+                  <property name="list" location="${skipped.file}"/>
+                  <property name="strict" value="${skipped.fail}"/>
+                </ant>
               </target>
             </configuration>
           </execution>
@@ -157,8 +198,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The mutants early: they take the longest, and the other JVM does all the rest meanwhile. -->
-          <runOrder>reversealphabetical</runOrder>
+          <!-- Each of these tests starts several processes with production timeouts. -->
+          <forkCount>1</forkCount>
+          <systemPropertyVariables>
+            <archives>${archives}</archives>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -97,6 +97,11 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.stanchion</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -106,7 +111,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Netty reports each buffer that was forgotten; LeakWatch turns the reports into failures. -->
-          <argLine>-Xmx1g -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid</argLine>
+          <!-- With C2, because it alone has intrinsics for cryptography. -->
+          <argLine>${test.jvm.options} -XX:TieredStopAtLevel=4 -Dio.netty.leakDetection.level=paranoid</argLine>
         </configuration>
       </plugin>
     </plugins>

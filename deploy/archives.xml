@@ -4,9 +4,11 @@
 
   trim        Takes the native libraries out of two jars. RocksDB's jar has them for 15 platforms, 90 MB in all. Those in the jar of Ratis are for
               TLS with OpenSSL; Stanchion uses the JDK's TLS.
-  archives    Packs the folder that distribution.xml describes.
+  all         Packs the directory that distribution.xml describes, for each platform.
+  host        The same for the platform of this machine only.
+  none        Packs nothing.
 -->
-<project name="archives">
+<project name="archives" xmlns:if="ant:if">
   <target name="trim">
     <mkdir dir="${trimmed}"/>
     <basename property="rocksdb.name" file="${org.rocksdb:rocksdbjni:jar}"/>
@@ -19,10 +21,29 @@
     </zip>
   </target>
 
-  <target name="archives">
+  <target name="none"/>
+
+  <target name="host" depends="select-host, pack"/>
+
+  <target name="all" depends="select-all, pack"/>
+
+  <target name="select-host">
+    <condition property="selected" value="macos"><os family="mac"/></condition>
+    <condition property="selected" value="linux-aarch64" else="linux-x86_64"><os arch="aarch64"/></condition>
+    <property name="pack.${selected}" value="true"/>
+  </target>
+
+  <target name="select-all">
+    <property name="pack.linux-x86_64" value="true"/>
+    <property name="pack.linux-aarch64" value="true"/>
+    <property name="pack.macos" value="true"/>
+  </target>
+
+  <target name="pack">
     <!-- A release has these jars in addition to what a node needs. ArchiveIT checks that the list is complete. -->
     <patternset id="tests">
       <include name="*/lib/chaos-tests-*.jar"/>
+      <include name="*/lib/testkit-*.jar"/>
       <include name="*/lib/java-nats-streaming-*.jar"/>
       <include name="*/lib/HdrHistogram-*.jar"/>
     </patternset>
@@ -53,9 +74,9 @@
       </sequential>
     </macrodef>
 
-    <platform name="linux-x86_64" libraries="*linux64*"/>
-    <platform name="linux-aarch64" libraries="*linux-aarch64*"/>
-    <platform name="macos" libraries="*osx*"/>
+    <platform name="linux-x86_64" libraries="*linux64*" if:set="pack.linux-x86_64"/>
+    <platform name="linux-aarch64" libraries="*linux-aarch64*" if:set="pack.linux-aarch64"/>
+    <platform name="macos" libraries="*osx*" if:set="pack.macos"/>
     <archive name="tests">
       <tarfileset dir="${layout}">
         <patternset refid="tests"/>

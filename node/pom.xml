@@ -13,10 +13,6 @@
   <artifactId>node</artifactId>
   <description>One Stanchion node: configuration, Ratis server, peers, the leader's duties, monitoring</description>
 
-  <properties>
-    <test.jvms>3</test.jvms>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.stanchion</groupId>
@@ -126,6 +122,11 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stanchion</groupId>
+      <artifactId>testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

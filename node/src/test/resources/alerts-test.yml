@@ -1,4 +1,4 @@
-# Tests of the alerts for Prometheus. AlertsTest runs them with promtool.
+# Tests of the alerts for Prometheus. AlertsIT runs them with promtool.
 rule_files: [../../../../deploy/monitoring/alerts.yml]
 evaluation_interval: 30s
 

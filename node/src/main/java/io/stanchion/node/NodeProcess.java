@@ -124,6 +124,12 @@ final class NodeProcess implements NodeEvents {
                 program.title(),
                 config.streaming().clusterId(),
                 Program.VERSION);
+        log.info(
+                "Java {} profile={} cpus={} heap={}MB",
+                Runtime.version(),
+                System.getProperty("stanchion.jvm.profile", "none"),
+                Runtime.getRuntime().availableProcessors(),
+                Runtime.getRuntime().maxMemory() >> 20);
         config.report().warnings().forEach(warning -> log.warn("{}", warning));
         config.report().effective().forEach(line -> log.debug("config: {}", line));
         try {

@@ -46,8 +46,7 @@ final class Settings {
                 cluster.isAlone() ? "127.0.0.1" : cluster.listenHost(),
                 ConfiguredMembers.all(config),
                 config.store() == NodeConfig.Store.FILE,
-                cluster.electionTimeoutMillisMin(),
-                cluster.electionTimeoutMillisMax());
+                cluster.elections());
     }
 
     static NodeFacts facts(NodeConfig config, GatewayServer server, String streamingId) {
@@ -119,7 +118,7 @@ final class Settings {
                         streaming.heartbeats().timeoutMillis(),
                         config.cluster().isAlone()
                                 ? LONE_ELECTION_MILLIS
-                                : config.cluster().electionTimeoutMillisMin())
+                                : config.cluster().elections().minMillis())
                 .with(new DeadLetterRules(
                         streaming.deadLetters().stream().map(Settings::rule).toList()));
     }

@@ -307,7 +307,7 @@ public final class StanchionNode implements AutoCloseable {
                         replica.log()::parkedBytes,
                         replica.raft()::canStore,
                         clients.access()::hasAnsweredAll,
-                        config.cluster().electionTimeoutMillisMax())
+                        config.cluster().elections().maxMillis())
                 .run(parting);
     }
 

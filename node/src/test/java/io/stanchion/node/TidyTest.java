@@ -20,7 +20,8 @@ class TidyTest {
     /** Lines of the longest method, its braces included. It may only shrink. */
     private static final int LONGEST_METHOD = 60;
 
-    private static final Path ROOT = root();
+    private static final Path ROOT = Documents.ROOT;
+    private static final List<Path> SOURCES = findSources();
 
     private static final List<Rule> RULES = List.of(
             new Rule("FIX" + "ME", ".*", "finish it, or file an issue and write TODO with its number"),
@@ -157,12 +158,14 @@ class TidyTest {
     }
 
     private static Stream<Path> sources() {
+        return SOURCES.stream();
+    }
+
+    private static List<Path> findSources() {
         try (Stream<Path> files = Files.walk(ROOT)) {
-            return files
-                    .filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> name(file).matches("[a-z-]+/src/.*"))
-                    .toList()
-                    .stream();
+            return files.filter(file -> file.toString().endsWith(".java"))
+                    .filter(file -> name(file).matches("([a-z-]+/){1,2}src/.*"))
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -182,13 +185,5 @@ class TidyTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static Path root() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(folder.resolve("raft-sm"))) {
-            folder = folder.getParent();
-        }
-        return folder;
     }
 }

@@ -65,6 +65,10 @@ public record ClusterNeeds(int nodes, Set<Part> parts, List<String> settings) {
                 nodes, parts, Stream.concat(settings.stream(), Stream.of(lines)).toList());
     }
 
+    boolean hasNetworks() {
+        return has(Part.NETWORKS) || has(Part.ROUGH_WIRES);
+    }
+
     boolean has(Part part) {
         return parts.contains(part);
     }

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.testkit.LoopbackPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,7 @@ public record ClusterPlan(
 
     /** A cluster of that many nodes on free ports. */
     public static ClusterPlan ofSize(Path directory, int size) {
-        int first = Ports.free(size);
+        int first = LoopbackPorts.free(size);
         List<Integer> clientPorts = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             clientPorts.add(first + i);
@@ -70,18 +71,23 @@ public record ClusterPlan(
         return new ClusterPlan(clusterId, directory, nodes, streamingSettings, clusterSettings, variables);
     }
 
-    /** The same nodes at other addresses, given by their names, with a secret that they share. */
+    /** The same nodes at other addresses, given by their names. */
     ClusterPlan at(UnaryOperator<String> addressOf) {
         List<NodePlan> moved =
                 nodes.stream().map(node -> node.at(addressOf.apply(node.id()))).toList();
+        return new ClusterPlan(clusterId, directory, moved, streamingSettings, clusterSettings, environment);
+    }
+
+    /** With mutual TLS between the nodes, derived from a shared secret. */
+    ClusterPlan withTls() {
         List<String> secured = new ArrayList<>(clusterSettings);
         secured.add(SECRET);
-        return new ClusterPlan(clusterId, directory, moved, streamingSettings, secured, environment);
+        return new ClusterPlan(clusterId, directory, nodes, streamingSettings, secured, environment);
     }
 
     private static int freeBeside(List<Integer> clientPorts) {
         while (true) {
-            int first = Ports.free(PORTS_PER_NODE);
+            int first = LoopbackPorts.free(PORTS_PER_NODE);
             int last = first + PORTS_PER_NODE - 1;
             if (clientPorts.stream().noneMatch(port -> port >= first && port <= last)) {
                 return first;

@@ -66,7 +66,11 @@ final class Leftovers {
     }
 
     private static List<String> deadMounts() {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/self/mounts"))) {
+        Path mounts = Path.of("/proc/self/mounts");
+        if (!Files.exists(mounts)) {
+            return List.of(); // not Linux, so no run has mounted anything
+        }
+        try (Stream<String> lines = Files.lines(mounts)) {
             return lines.map(line -> line.split(" ", -1)[1])
                     .filter(Leftovers::isDead)
                     .toList();

@@ -33,7 +33,7 @@ final class MachineParts implements AutoCloseable {
     }
 
     private void make(ClusterNeeds needs) {
-        if (needs.has(ClusterNeeds.Part.NETWORKS) || needs.has(ClusterNeeds.Part.ROUGH_WIRES)) {
+        if (needs.hasNetworks()) {
             List<String> ids = plan.nodes().stream().map(NodePlan::id).toList();
             NodeNetworks made = needs.has(ClusterNeeds.Part.ROUGH_WIRES)
                     ? NodeNetworks.createRough(ids, plan.directory())

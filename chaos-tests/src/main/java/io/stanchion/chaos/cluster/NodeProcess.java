@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ public final class NodeProcess implements AutoCloseable {
 
     /** From its next start on its peers find it on other ports of the same host. Only its own configuration says so. */
     public void moveOnItsHost() {
-        NodePlan moved = plan.onPeerPort(Ports.free(2));
+        NodePlan moved = plan.onPeerPort(LoopbackPorts.free(2));
         try {
             String configuration = Files.readString(plan.configFile());
             Files.writeString(plan.configFile(), configuration.replace(plan.peer(), moved.peer()));

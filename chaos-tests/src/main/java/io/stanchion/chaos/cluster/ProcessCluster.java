@@ -72,12 +72,13 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** A running cluster in a new temporary folder, made of what a fault needs. */
-    public static ProcessCluster startFor(ClusterNeeds needs) {
+    public static ProcessCluster startFor(ClusterNeeds needs, ClusterVariant variant) {
         Leftovers.sweep();
         ClusterPlan plan = ClusterPlan.ofSize(newFolder(Leftovers.folderPrefix()), needs.nodes())
-                .withClusterSettings(COMPARE_OFTEN);
-        return started(new ProcessCluster(
-                MachineParts.make(plan.withStreamingSettings(needs.settings().toArray(String[]::new)), needs)));
+                .withClusterSettings(COMPARE_OFTEN)
+                .withStreamingSettings(needs.settings().toArray(String[]::new));
+        return started(
+                new ProcessCluster(MachineParts.make(variant.satisfying(needs).applyTo(plan), needs)));
     }
 
     public static Path newFolder(String prefix) {

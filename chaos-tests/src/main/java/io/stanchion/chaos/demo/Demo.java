@@ -3,8 +3,8 @@ package io.stanchion.chaos.demo;
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.ClusterPlan;
 import io.stanchion.chaos.cluster.NodeProcess;
-import io.stanchion.chaos.cluster.Ports;
 import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +128,7 @@ public final class Demo implements Callable<Integer> {
 
     private void checkPorts() {
         for (int port : ports) {
-            if (!Ports.isFree(port)) {
+            if (!LoopbackPorts.isFree(port)) {
                 throw new ClusterException("port " + port
                         + " on 127.0.0.1 is taken; stop what listens there, or choose others with --ports");
             }

@@ -3,6 +3,7 @@ package io.stanchion.chaos.nemesis;
 import io.stanchion.chaos.cluster.ClusterNeeds;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -14,7 +15,10 @@ final class Kill {
     private Kill() {}
 
     static List<Nemesis> kinds() {
-        return Fault.toEachKind("kill", ClusterNeeds.PLAIN, Kill::kill);
+        List<Nemesis> kinds = new ArrayList<>(Fault.toEachKind("kill", ClusterNeeds.PLAIN, Kill::kill));
+        kinds.add(new Fault(
+                "kill-minority-of-five", Victims.MINORITY, ClusterNeeds.PLAIN.ofSize(5), Promise.SHORT, Kill::kill));
+        return kinds;
     }
 
     private static void kill(List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)

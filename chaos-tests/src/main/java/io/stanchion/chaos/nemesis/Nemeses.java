@@ -37,7 +37,6 @@ public final class Nemeses {
         all.addAll(RoughNetwork.kinds());
         all.add(new Crowd());
         all.addAll(FullCollection.kinds());
-        all.addAll(NotYet.kinds());
         return List.copyOf(all);
     }
 }

@@ -13,6 +13,8 @@ enum Victims {
     LEADER("leader"),
     FOLLOWER("follower"),
     ANY("any"),
+    /** The largest minority, with the leader in it. */
+    MINORITY("minority"),
     MAJORITY("majority"),
     ALL("all");
 
@@ -30,7 +32,7 @@ enum Victims {
     }
 
     Promise promise() {
-        return this == LEADER || this == FOLLOWER || this == ANY ? Promise.SHORT : Promise.LONG;
+        return this == MAJORITY || this == ALL ? Promise.LONG : Promise.SHORT;
     }
 
     List<NodeProcess> choose(ProcessCluster cluster, RandomGenerator random) {
@@ -38,9 +40,17 @@ enum Victims {
             case LEADER -> List.of(cluster.awaitLeader(LEADER_PATIENCE));
             case FOLLOWER -> some(cluster.followersOf(cluster.awaitLeader(LEADER_PATIENCE)), 1, random);
             case ANY -> some(cluster.nodes(), 1, random);
+            case MINORITY -> minority(cluster, random);
             case MAJORITY -> some(cluster.nodes(), cluster.nodes().size() / 2 + 1, random);
             case ALL -> some(cluster.nodes(), cluster.nodes().size(), random);
         };
+    }
+
+    private static List<NodeProcess> minority(ProcessCluster cluster, RandomGenerator random) {
+        NodeProcess leader = cluster.awaitLeader(LEADER_PATIENCE);
+        List<NodeProcess> chosen = new ArrayList<>(List.of(leader));
+        chosen.addAll(some(cluster.followersOf(leader), (cluster.nodes().size() - 1) / 2 - 1, random));
+        return chosen;
     }
 
     static String names(List<NodeProcess> nodes) {

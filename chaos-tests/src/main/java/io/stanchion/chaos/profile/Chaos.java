@@ -1,7 +1,9 @@
 package io.stanchion.chaos.profile;
 
 import io.stanchion.chaos.cluster.ClusterException;
+import io.stanchion.chaos.cluster.ClusterVariant;
 import io.stanchion.chaos.cluster.Folders;
+import io.stanchion.chaos.cluster.JvmProfile;
 import io.stanchion.chaos.nemesis.Nemeses;
 import io.stanchion.chaos.nemesis.Nemesis;
 import java.io.IOException;
@@ -9,13 +11,19 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,21 +45,17 @@ public final class Chaos implements Callable<Integer> {
 
     /** What to run. */
     enum Profile {
-        /** As many nemeses as go into the time, beginning where the seed says; one round each. Bears with a machine that is busy. */
-        CI(Duration.ofMinutes(2), Duration.ofSeconds(8), Duration.ofSeconds(20)),
-        /** All nemeses in an order that the seed decides, again and again; goes on where an earlier run into the same folder ended. */
-        LONG(Duration.ofHours(2), Duration.ofSeconds(40), Duration.ofSeconds(10)),
-        /** One nemesis, one round. */
-        ONE(Duration.ofSeconds(20), Duration.ofSeconds(20), Duration.ofSeconds(10));
+        /** The fixed rounds of {@link Matrix#GATE}. Tolerates a busy machine. */
+        CI,
+        /** One round of each nemesis. */
+        SOAK,
+        /** All nemeses, repeatedly, until the time is over. Continues an earlier run in the same directory. */
+        LONG,
+        /** One round of one nemesis. */
+        ONE;
 
-        private final Duration time;
-        private final Duration roundTime;
-        private final Duration pauseMax;
-
-        Profile(Duration time, Duration roundTime, Duration pauseMax) {
-            this.time = time;
-            this.roundTime = roundTime;
-            this.pauseMax = pauseMax;
+        Duration pauseMax() {
+            return Duration.ofSeconds(this == CI ? 20 : 10);
         }
     }
 
@@ -68,11 +72,23 @@ public final class Chaos implements Callable<Integer> {
     @Parameters(index = "1", arity = "0..1", paramLabel = "NEMESIS", description = "For profile one.")
     private String nemesisName = "";
 
-    @Option(names = "--seed", paramLabel = "N", description = "Decides everything that is random on our side.")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Decides faults and workload; profile ci has fixed seeds.")
     private long seed = ThreadLocalRandom.current().nextLong(1, 1_000_000);
 
-    @Option(names = "--time", paramLabel = "S", description = "How many seconds to go on.")
+    @Option(
+            names = "--time",
+            paramLabel = "S",
+            description = "Seconds of each round (soak: 6, one: 20), or of the whole run (long: 7200).")
     private long seconds;
+
+    @Option(names = "--tls", description = "For profile one: mutual TLS between the nodes.")
+    private boolean tls;
+
+    @Option(names = "--jvm", paramLabel = "PROFILE", description = "For profile one: small (the default) or large.")
+    private JvmProfile jvm = JvmProfile.SMALL;
 
     @Option(names = "--rate", paramLabel = "N", description = "Publishes per second (default: ${DEFAULT-VALUE}).")
     private int rate = 300;
@@ -96,59 +112,80 @@ public final class Chaos implements Callable<Integer> {
         PrintWriter out = commandLine().getOut();
         try {
             Ledger ledger = profile == Profile.LONG ? Ledger.open(folder) : Ledger.begin(folder);
-            play(ledger, out);
-            Report report = new Report(ledger.tallies(), ledger.skipped(), failures);
-            Files.write(folder.resolve("report.md"), report.lines());
+            play(rounds(ledger).iterator(), ledger, out);
+            Report report = reportOf(ledger);
             report.lines().forEach(out::println);
             out.flush();
             return report.passed() ? 0 : 1;
-        } catch (ClusterException | IOException e) {
+        } catch (ClusterException | IOException | ExecutionException e) {
             commandLine().getErr().println("stanchion chaos: " + e.getMessage());
             return NOT_TRIED;
         }
     }
 
-    private void play(Ledger ledger, PrintWriter out) throws IOException, InterruptedException {
+    private Stream<RoundPlan> rounds(Ledger ledger) throws IOException {
         List<Nemesis> able = new ArrayList<>(Matrix.order(able(ledger), seed));
         able.sort(Comparator.comparingLong(nemesis -> ledger.roundsOf(nemesis.name()))); // stable: the order stays
-        Random random = new Random(seed);
-        Duration time = seconds > 0 ? Duration.ofSeconds(seconds) : profile.time;
-        long end = System.nanoTime() + time.toNanos();
-        long longest = 0; // a round that would not end in time is not begun
-        for (int i = 0; i < able.size() || profile == Profile.LONG; i++) {
-            long begin = System.nanoTime();
-            if (i > 0 && begin + longest - end > 0) {
-                for (Nemesis late : able.subList(Math.min(i, able.size()), able.size())) {
-                    ledger.skip(late.name(), "not this time: the profile's time was over");
-                }
-                return;
+        return switch (profile) {
+            case CI -> Matrix.GATE.stream().filter(round -> able.contains(round.nemesis()));
+            case SOAK -> Matrix.cycle(able, seed, timeOr(6)).limit(able.size());
+            case LONG -> {
+                long end = System.nanoTime() + timeOr(7200).toNanos();
+                yield Matrix.cycle(able, seed, Duration.ofSeconds(40)).takeWhile(round -> System.nanoTime() - end < 0);
             }
-            Nemesis nemesis = able.get(i % able.size());
-            long roundSeed = profile == Profile.ONE ? seed : random.nextInt(1, Integer.MAX_VALUE);
-            Duration roundTime = profile == Profile.ONE ? time : profile.roundTime;
-            ledger.add(playRound(nemesis, roundSeed, roundTime, out));
-            longest = Math.max(longest, System.nanoTime() - begin);
+            case ONE -> Stream.of(new RoundPlan(able.get(0), seed, timeOr(20), new ClusterVariant(tls, jvm)));
+        };
+    }
+
+    private Duration timeOr(long defaultSeconds) {
+        return Duration.ofSeconds(seconds > 0 ? seconds : defaultSeconds);
+    }
+
+    /** One round is under load at a time. The next one starts while it waits for its last timeouts, which needs no CPU time. */
+    private void play(Iterator<RoundPlan> rounds, Ledger ledger, PrintWriter out)
+            throws IOException, InterruptedException, ExecutionException {
+        Queue<Future<Verdict>> running = new ArrayDeque<>();
+        while (rounds.hasNext()) {
+            Round round = newRound(rounds.next());
+            FutureTask<Verdict> verdict = new FutureTask<>(round::play);
+            running.add(verdict);
+            new Thread(verdict, "round").start();
+            round.awaitEndOfLoad();
+            while (!running.isEmpty() && running.element().isDone()) {
+                record(running.remove().get(), ledger, out);
+            }
+        }
+        for (Future<Verdict> verdict : running) {
+            record(verdict.get(), ledger, out);
         }
     }
 
-    private Tally playRound(Nemesis nemesis, long roundSeed, Duration roundTime, PrintWriter out)
-            throws IOException, InterruptedException {
-        Path roundFolder = folder.resolve(nemesis.name() + "-" + roundSeed).toAbsolutePath();
+    private Round newRound(RoundPlan plan) throws IOException {
+        Path roundFolder =
+                folder.resolve(plan.nemesis().name() + "-" + plan.seed()).toAbsolutePath();
         clear(roundFolder);
-        out.print(nemesis.name() + " --seed " + roundSeed + " ... ");
-        out.flush();
-        RoundSettings settings = new RoundSettings(
-                roundSeed, roundTime, rate, profile.pauseMax, Duration.ofSeconds(patienceSeconds), roundFolder);
-        Verdict verdict = new Round(nemesis, settings).play();
+        Files.createDirectories(roundFolder);
+        return new Round(
+                new RoundSettings(plan, rate, profile.pauseMax(), Duration.ofSeconds(patienceSeconds), roundFolder));
+    }
+
+    private void record(Verdict verdict, Ledger ledger, PrintWriter out) throws IOException {
+        Tally tally = verdict.tally();
+        ledger.add(tally);
         out.println(
-                verdict.passed() ? "nothing found" : verdict.tally().findings().size() + " findings");
+                verdict.settings().plan() + ": " + tally.findings().size() + " findings in " + tally.seconds() + " s");
         out.flush();
         if (!verdict.passed()) {
             failures.add(verdict);
         } else if (profile != Profile.ONE) {
-            clear(roundFolder);
+            clear(verdict.settings().folder());
         }
-        return verdict.tally();
+        // After each round, so that an interrupted run leaves its findings.
+        Files.write(folder.resolve("report.md"), reportOf(ledger).lines());
+    }
+
+    private Report reportOf(Ledger ledger) {
+        return new Report(ledger.tallies(), ledger.skipped(), failures);
     }
 
     private static void clear(Path roundFolder) throws IOException {
@@ -158,11 +195,14 @@ public final class Chaos implements Callable<Integer> {
     }
 
     private List<Nemesis> able(Ledger ledger) throws IOException {
-        List<Nemesis> wanted = profile == Profile.ONE
-                ? List.of(Nemeses.named(nemesisName)
+        List<Nemesis> wanted = switch (profile) {
+            case CI -> Matrix.GATE.stream().map(RoundPlan::nemesis).toList();
+            case SOAK, LONG -> Nemeses.all();
+            case ONE ->
+                List.of(Nemeses.named(nemesisName)
                         .orElseThrow(() -> new ClusterException("there is no nemesis \"" + nemesisName + "\", only "
-                                + Nemeses.all().stream().map(Nemesis::name).toList())))
-                : Nemeses.all();
+                                + Nemeses.all().stream().map(Nemesis::name).toList())));
+        };
         List<Nemesis> able = new ArrayList<>();
         for (Nemesis nemesis : wanted) {
             Optional<String> obstacle = nemesis.obstacle();

@@ -1,6 +1,10 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.cluster.ClusterVariant;
+import io.stanchion.chaos.cluster.JvmProfile;
+import io.stanchion.chaos.nemesis.Nemeses;
 import io.stanchion.chaos.nemesis.Nemesis;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,10 +14,39 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 
-/** In which order faults have their turn. */
+/** Chooses the rounds of a run. */
 final class Matrix {
+    private static final ClusterVariant TLS = new ClusterVariant(true, JvmProfile.SMALL);
+    private static final ClusterVariant LARGE = new ClusterVariant(false, JvmProfile.LARGE);
+    private static final ClusterVariant LARGE_TLS = new ClusterVariant(true, JvmProfile.LARGE);
+    private static final List<ClusterVariant> VARIANTS = List.of(ClusterVariant.PLAIN, LARGE, TLS, LARGE_TLS);
+
+    /** The rounds of every build. A round that has failed in the soak is added here. */
+    static final List<RoundPlan> GATE = List.of(
+            round("kill-leader", 1, 4, LARGE),
+            round("partition-leader", 2, 4, TLS),
+            round("power-cut-all", 3, 4, ClusterVariant.PLAIN),
+            round("kill-minority-of-five", 4, 4, ClusterVariant.PLAIN));
+
     private Matrix() {}
+
+    private static RoundPlan round(String nemesis, long seed, int seconds, ClusterVariant variant) {
+        return new RoundPlan(Nemeses.named(nemesis).orElseThrow(), seed, Duration.ofSeconds(seconds), variant);
+    }
+
+    /** An endless sequence that cycles through the nemeses. Each round takes the next variant, and so does each nemesis in its next round. */
+    static Stream<RoundPlan> cycle(List<Nemesis> nemeses, long seed, Duration time) {
+        Random random = new Random(seed);
+        int size = nemeses.size();
+        return Stream.iterate(0, i -> i + 1)
+                .map(i -> new RoundPlan(
+                        nemeses.get(i % size),
+                        random.nextInt(1, Integer.MAX_VALUE),
+                        time,
+                        VARIANTS.get((i % size + i / size) % VARIANTS.size())));
+    }
 
     /**
      * As the seed decides, and of each family one before any has a second turn: a short run shall meet as many kinds as it can, and runs

@@ -47,7 +47,12 @@ final class NodeSample {
 
     /** What the node needs of its heap, after a full collection; empty if there is no {@code jcmd}, or no node. */
     static OptionalLong heapBytes(NodeProcess node) {
-        String histogram = MachineCommand.tryRun("jcmd", Long.toString(node.pid()), "GC.class_histogram")
+        String histogram = MachineCommand.tryRun(
+                        "jcmd",
+                        "-J-XX:TieredStopAtLevel=1",
+                        "-J-XX:+UseSerialGC",
+                        Long.toString(node.pid()),
+                        "GC.class_histogram")
                 .orElse("");
         Matcher total = TOTAL.matcher(histogram);
         return total.find() ? OptionalLong.of(Long.parseLong(total.group(1))) : OptionalLong.empty();

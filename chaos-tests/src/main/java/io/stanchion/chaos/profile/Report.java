@@ -1,5 +1,7 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.cluster.JvmProfile;
+import io.stanchion.chaos.workload.DeliveryPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,11 +43,6 @@ final class Report {
         lines.add("");
         lines.add("Skipped: " + skipped.size());
         skipped.forEach((name, reason) -> lines.add("- " + name + ": " + reason));
-        lines.add("");
-        lines.add("Seeds: "
-                + tallies.stream()
-                        .map(tally -> tally.nemesis() + " " + tally.seed())
-                        .collect(Collectors.joining(", ")));
         verdicts.stream().filter(verdict -> !verdict.passed()).forEach(verdict -> addFailure(verdict, lines));
         return lines;
     }
@@ -54,14 +51,22 @@ final class Report {
         lines.add("| | |");
         lines.add("| --- | --- |");
         lines.add("| rounds | " + tallies.size() + " |");
-        lines.add("| strikes | " + sum(Tally::strikes) + " |");
+        lines.add("| rounds with TLS between the nodes | "
+                + sum(tally -> tally.variant().tls() ? 1 : 0) + " |");
+        lines.add(
+                "| rounds with G1 and C2 | " + sum(tally -> tally.variant().jvm() == JvmProfile.LARGE ? 1 : 0) + " |");
+        lines.add("| faults injected | " + sum(Tally::strikes) + " |");
         lines.add(String.format(Locale.ROOT, "| time | %.1f min |", sum(Tally::seconds) / 60.0));
         lines.add("| published | " + sum(Tally::published) + " |");
         lines.add("| acknowledged | " + sum(Tally::acknowledged) + " |");
         lines.add("| unknown to the publisher | " + sum(Tally::unknown) + " |");
         lines.add("| refused | " + sum(Tally::refused) + " |");
         lines.add("| delivered | " + sum(Tally::delivered) + " |");
-        lines.add("| of these again | " + sum(Tally::redelivered) + " |");
+        lines.add("| delivered to windows of 1 to 16 | " + sum(tally -> tally.delivered(DeliveryPath.SMALL_WINDOW))
+                + " |");
+        lines.add("| delivered to wider windows | " + sum(tally -> tally.delivered(DeliveryPath.WIDE_WINDOW)) + " |");
+        lines.add("| delivered to queue groups | " + sum(tally -> tally.delivered(DeliveryPath.QUEUE_GROUP)) + " |");
+        lines.add("| flagged as redelivered | " + sum(Tally::redelivered) + " |");
         lines.add("| findings of lost messages | " + sum(tally -> tally.findingsOf("lost-messages")) + " |");
         lines.add("| findings of duplicates | " + sum(tally -> tally.findingsOf("duplicate-messages")) + " |");
         lines.add("| findings of all kinds | " + sum(tally -> tally.findings().size()) + " |");
@@ -69,9 +74,9 @@ final class Report {
 
     private void addNemeses(List<String> lines) {
         lines.add("");
-        lines.add("| nemesis | rounds | strikes | published | acknowledged | unknown | refused | delivered | again"
-                + " | pause, median ms | longest | findings |");
-        lines.add("| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |");
+        lines.add("| nemesis | rounds | faults | published | acknowledged | unknown | refused | delivered | redelivered"
+                + " | pause, median ms | longest | findings | seeds |");
+        lines.add("|" + " --- |".repeat(13));
         Map<String, List<Tally>> byNemesis =
                 tallies.stream().collect(Collectors.groupingBy(Tally::nemesis, TreeMap::new, Collectors.toList()));
         byNemesis.forEach((nemesis, rounds) -> lines.add(row(nemesis, rounds)));
@@ -84,7 +89,7 @@ final class Report {
                 .toList();
         return String.format(
                 Locale.ROOT,
-                "| %s | %d | %d | %d | %d | %d | %d | %d | %d | %s | %s | %d |",
+                "| %s | %d | %d | %d | %d | %d | %d | %d | %d | %s | %s | %d | %s |",
                 nemesis,
                 rounds.size(),
                 pauses.size(),
@@ -96,7 +101,13 @@ final class Report {
                 sum(rounds, Tally::redelivered),
                 pauses.isEmpty() ? "" : pauses.get(pauses.size() / 2),
                 pauses.isEmpty() ? "" : pauses.get(pauses.size() - 1),
-                sum(rounds, round -> round.findings().size()));
+                sum(rounds, round -> round.findings().size()),
+                rounds.stream().map(Report::seedOf).collect(Collectors.joining(", ")));
+    }
+
+    private static String seedOf(Tally round) {
+        return round.seed() + " " + round.variant().jvm().label()
+                + (round.variant().tls() ? " tls" : "");
     }
 
     private long sum(ToLongFunction<Tally> part) {
@@ -109,13 +120,12 @@ final class Report {
 
     private void addHistograms(List<String> lines) {
         lines.add("");
-        lines.add(
-                "The longest time without a publish acknowledgement, from the first word of a strike until the cluster was"
-                        + " whole again; strikes that left a majority:");
+        lines.add("The longest time without a publish acknowledgement, from the start of a fault until all nodes were"
+                + " ready again. Faults that left a majority:");
         lines.add("");
         lines.addAll(Histogram.of(pauses(true)));
         lines.add("");
-        lines.add("Strikes that did not, or that slowed down what a majority needs:");
+        lines.add("Faults that did not, or that slowed down what a majority needs:");
         lines.add("");
         lines.addAll(Histogram.of(pauses(false)));
     }
@@ -131,10 +141,9 @@ final class Report {
         RoundSettings settings = verdict.settings();
         String nemesis = verdict.tally().nemesis();
         lines.add("");
-        lines.add("## " + nemesis + ", seed " + settings.seed());
+        lines.add("## " + nemesis + ", seed " + settings.plan().seed());
         lines.add("");
-        lines.add("Repeat: `deploy/bin/stanchion chaos one " + nemesis + " --seed " + settings.seed() + " --time "
-                + settings.time().toSeconds() + "`");
+        lines.add("Repeat: `deploy/bin/stanchion chaos one " + settings.plan() + "`");
         lines.add("Histories and logs: " + settings.folder());
         for (Verdict.Told told : verdict.told()) {
             lines.add("");

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** One kind of fault on one cluster of its own: start, load, strikes, rest, judgement. */
@@ -44,20 +45,21 @@ final class Round {
     private final List<Finding> findings = new ArrayList<>();
     private final List<ReplicaStatement> replicas = new ArrayList<>();
     private final long beginNanos = System.nanoTime();
+    private final CountDownLatch loadEnded = new CountDownLatch(1);
     private long askedMillis;
     private long doneMillis;
 
-    Round(Nemesis nemesis, RoundSettings settings) {
-        this.nemesis = nemesis;
+    Round(RoundSettings settings) {
+        this.nemesis = settings.plan().nemesis();
         this.settings = settings;
     }
 
     /** Leaves the histories in the folder of the settings, and the logs of the nodes beside them. */
     Verdict play() throws IOException, InterruptedException {
-        Files.createDirectories(settings.folder());
         try (HistoryWriter history = new HistoryWriter(settings.folder().resolve("judge" + History.SUFFIX), "judge");
                 ProcessCluster cluster = ProcessCluster.startFor(
-                        nemesis.needs().andSettings(Limits.OF_WORKLOAD.toConfig(), SubscriberPlan.DEAD_LETTERS))) {
+                        nemesis.needs().andSettings(Limits.OF_WORKLOAD.toConfig(), SubscriberPlan.DEAD_LETTERS),
+                        settings.plan().variant())) {
             try {
                 strikeUnderLoad(cluster, history);
                 comeToRest(cluster);
@@ -72,17 +74,24 @@ final class Round {
                 }
             }
             return judge(findings.isEmpty() ? readStores(cluster) : List.of());
+        } finally {
+            loadEnded.countDown();
         }
+    }
+
+    /** Blocks until the clients were told to stop publishing, or the round has failed. Any thread. */
+    void awaitEndOfLoad() throws InterruptedException {
+        loadEnded.await();
     }
 
     private void strikeUnderLoad(ProcessCluster cluster, HistoryWriter history)
             throws IOException, InterruptedException {
-        Random random = new Random(settings.seed());
+        Random random = new Random(settings.plan().seed());
         startClients(cluster, random);
-        long end = System.nanoTime() + settings.time().toNanos();
         pass(BETWEEN_STRIKES);
         sample(cluster, history);
         weighHeaps(cluster, history);
+        long end = System.nanoTime() + settings.plan().time().toNanos();
         do {
             sample(cluster, history);
             Breakdown.strike(
@@ -122,6 +131,7 @@ final class Round {
         for (ClientProcess client : clients) {
             client.tellToStop();
         }
+        loadEnded.countDown();
         for (ClientProcess client : clients) {
             client.awaitAnswer("stopped", settings.readyMax());
         }
@@ -141,7 +151,7 @@ final class Round {
             throw new NodeException("the nodes don't come to hold the same number of messages");
         }
         hearReplicas(cluster);
-        clients.get(new Random(settings.seed()).nextInt(clients.size())).kill();
+        clients.get(new Random(settings.plan().seed()).nextInt(clients.size())).kill();
     }
 
     /** They compare themselves every few seconds, as long as anything changes. */
@@ -177,6 +187,7 @@ final class Round {
         askedMillis = System.currentTimeMillis();
         for (NodeProcess node : cluster.nodes()) {
             int status = node.terminate(Duration.ofSeconds(30));
+            keepLog(node);
             if (status != 0) {
                 findings.add(new Finding(
                         Breakdown.NODE,
@@ -201,7 +212,7 @@ final class Round {
                 Limits.OF_WORKLOAD,
                 settings.pauseMax());
         findings.addAll(Checkers.check(trial));
-        return Verdict.of(nemesis.name(), settings, trial, findings, (System.nanoTime() - beginNanos) / 1_000_000_000);
+        return Verdict.of(settings, trial, findings, (System.nanoTime() - beginNanos) / 1_000_000_000);
     }
 
     private void keepLog(NodeProcess node) throws IOException {

@@ -1,5 +1,8 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.cluster.ClusterVariant;
+import io.stanchion.chaos.cluster.JvmProfile;
+import io.stanchion.chaos.workload.DeliveryPath;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -9,19 +12,21 @@ import java.util.stream.Stream;
  *
  * @param seconds the whole round, start and judgement included
  * @param majorityKept whether the fault left a majority all the time
+ * @param deliveredByPath deliveries, in the order of {@link DeliveryPath}
  * @param pausesMillis for each strike, the longest time without a publish acknowledgement until the cluster was whole again
  * @param findings judges that found something, one name for each finding
  */
 record Tally(
         String nemesis,
         long seed,
+        ClusterVariant variant,
         long seconds,
         boolean majorityKept,
         long published,
         long acknowledged,
         long unknown,
         long refused,
-        long delivered,
+        List<Long> deliveredByPath,
         long redelivered,
         List<Long> pausesMillis,
         List<String> findings) {
@@ -30,6 +35,15 @@ record Tally(
     Tally {
         pausesMillis = List.copyOf(pausesMillis);
         findings = List.copyOf(findings);
+    }
+
+    long delivered() {
+        return deliveredByPath.stream().mapToLong(Long::longValue).sum();
+    }
+
+    @SuppressWarnings("EnumOrdinal") // the list is a column of the table
+    long delivered(DeliveryPath path) {
+        return deliveredByPath.get(path.ordinal());
     }
 
     int strikes() {
@@ -44,13 +58,15 @@ record Tally(
         return Stream.of(
                         nemesis,
                         seed,
+                        variant.tls(),
+                        variant.jvm(),
                         seconds,
                         majorityKept,
                         published,
                         acknowledged,
                         unknown,
                         refused,
-                        delivered,
+                        join(deliveredByPath),
                         redelivered,
                         join(pausesMillis),
                         join(findings))
@@ -63,16 +79,17 @@ record Tally(
         return new Tally(
                 fields[0],
                 Long.parseLong(fields[1]),
-                Long.parseLong(fields[2]),
-                Boolean.parseBoolean(fields[3]),
+                new ClusterVariant(Boolean.parseBoolean(fields[2]), JvmProfile.valueOf(fields[3])),
                 Long.parseLong(fields[4]),
-                Long.parseLong(fields[5]),
+                Boolean.parseBoolean(fields[5]),
                 Long.parseLong(fields[6]),
                 Long.parseLong(fields[7]),
                 Long.parseLong(fields[8]),
                 Long.parseLong(fields[9]),
                 split(fields[10]).map(Long::parseLong).toList(),
-                split(fields[11]).toList());
+                Long.parseLong(fields[11]),
+                split(fields[12]).map(Long::parseLong).toList(),
+                split(fields[13]).toList());
     }
 
     private static String join(List<?> parts) {

@@ -78,7 +78,7 @@ public record ClientPlan(
                 "d" + number,
                 "",
                 SubscriberPlan.Start.ALL,
-                8 + random.nextInt(120),
+                durableWindow(random),
                 ACK_WAIT_SECONDS,
                 random.nextInt(4)));
         plans.add(new SubscriberPlan(
@@ -96,7 +96,7 @@ public record ClientPlan(
                 "",
                 "",
                 number % 2 == 0 ? SubscriberPlan.Start.ALL : SubscriberPlan.Start.SEQUENCE,
-                1 + random.nextInt(number % 2 == 0 ? 16 : 64), // up to 16, its node has the next messages in stock
+                plainWindow(random),
                 ACK_WAIT_SECONDS,
                 0));
         plans.add(new SubscriberPlan(
@@ -122,6 +122,22 @@ public record ClientPlan(
         return plans;
     }
 
+    private int durableWindow(Random random) {
+        return switch (number) {
+            case 0 -> random.nextInt(DeliveryPath.SMALL_WINDOW_MAX + 1, 128);
+            case 1 -> random.nextInt(2, DeliveryPath.SMALL_WINDOW_MAX + 1);
+            default -> 1024; // the default of the client libraries
+        };
+    }
+
+    private int plainWindow(Random random) {
+        return switch (number) {
+            case 0 -> random.nextInt(2, DeliveryPath.SMALL_WINDOW_MAX + 1);
+            case 1 -> random.nextInt(DeliveryPath.SMALL_WINDOW_MAX + 1, 128);
+            default -> 1;
+        };
+    }
+
     /**
      * Somebody who comes for a while; the round decides where he starts to read.
      *
@@ -135,7 +151,7 @@ public record ClientPlan(
                 round % 2 == 0 ? "v" + number + "-" + generation : "",
                 "",
                 starts[(round + round / CHANNELS.size()) % starts.length],
-                32,
+                round / 4 % 2 == 0 ? 4 : 32,
                 ACK_WAIT_SECONDS,
                 5);
     }

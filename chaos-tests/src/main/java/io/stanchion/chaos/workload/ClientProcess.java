@@ -51,7 +51,8 @@ public final class ClientProcess implements AutoCloseable {
 
     /** Returns when the client says this. */
     public void awaitAnswer(String wanted, Duration limit) throws InterruptedException {
-        CompletableFuture<String> answer = CompletableFuture.supplyAsync(this::readAnswer);
+        CompletableFuture<String> answer =
+                CompletableFuture.supplyAsync(this::readAnswer, task -> new Thread(task, name + "-answer").start());
         try {
             String said = answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
             if (!said.equals(wanted)) {

@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * What became of each publish. Messages carry the numbers 0, 1, 2 ... in the order of publishing. Several threads of the client
@@ -13,6 +14,7 @@ import java.util.function.IntSupplier;
 public final class PublishLedger {
     private static final int FAILURES_KEPT = 5;
 
+    private final LongSupplier nanoTime;
     private final ReentrantLock lock = new ReentrantLock();
     private final BitSet acknowledged = new BitSet();
     private final List<String> failures = new ArrayList<>();
@@ -22,12 +24,16 @@ public final class PublishLedger {
     private long lastSignNanos;
     private long longestPauseNanos;
 
+    PublishLedger(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
     /** Called before the publish, so that an acknowledgement never comes as a surprise. */
     void recordPublish() {
         lock.lock();
         try {
             if (published == acknowledgedCount + failed) {
-                lastSignNanos = System.nanoTime(); // nothing was owed to us: an idle publisher is not a pause
+                lastSignNanos = nanoTime.getAsLong(); // nothing was owed to us: an idle publisher is not a pause
             }
             published++;
         } finally {
@@ -60,7 +66,7 @@ public final class PublishLedger {
     }
 
     private void recordSign() {
-        long now = System.nanoTime();
+        long now = nanoTime.getAsLong();
         longestPauseNanos = Math.max(longestPauseNanos, now - lastSignNanos);
         lastSignNanos = now;
     }

@@ -15,7 +15,7 @@ public final class Publisher {
     private final StreamingConnection connection;
     private final String channel;
     private final NumberedPayload payload;
-    private final PublishLedger ledger = new PublishLedger();
+    private final PublishLedger ledger = new PublishLedger(System::nanoTime);
     private int next;
 
     public Publisher(StreamingConnection connection, String channel, NumberedPayload payload) {

@@ -3,11 +3,11 @@ package io.stanchion.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,16 +16,14 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The archives of a release, as users unpack them. */
 class ArchiveIT {
     private static final Path BUILT = Path.of("target").toAbsolutePath();
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long BYTES_MAX = 60_000_000;
 
     @TempDir
@@ -38,8 +36,21 @@ class ArchiveIT {
         started.forEach(Process::destroyForcibly);
     }
 
+    private static String hostPlatform() {
+        if (OS.MAC.isCurrentOs()) {
+            return "macos";
+        }
+        return System.getProperty("os.arch").equals("aarch64") ? "linux-aarch64" : "linux-x86_64";
+    }
+
+    static List<String> platforms() {
+        return "all".equals(System.getProperty("archives"))
+                ? List.of("linux-x86_64", "linux-aarch64", "macos")
+                : List.of(hostPlatform());
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"linux-x86_64", "linux-aarch64", "macos"})
+    @MethodSource("platforms")
     void shouldHoldWhatANodeNeedsAndNothingElse(String platform) throws Exception {
         Path archive = archive(platform);
         assertThat(Files.size(archive)).isLessThan(BYTES_MAX);
@@ -65,12 +76,11 @@ class ArchiveIT {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
     void shouldStartANodeAndTheDemoWhenItsArchiveIsThereToo() throws Exception {
-        String processor = System.getProperty("os.arch").equals("aarch64") ? "aarch64" : "x86_64";
-        Path launcher = unpack("linux-" + processor).resolve("bin/stanchion");
-        Process node = start(launcher, "-a", "127.0.0.1", "-p", Integer.toString(Ports.free(1)), "-dir", "data");
-        await().atMost(LIMIT).until(() -> {
+        Path launcher = unpack(hostPlatform()).resolve("bin/stanchion");
+        Process node =
+                start(launcher, "-a", "127.0.0.1", "-p", Integer.toString(LoopbackPorts.free(1)), "-dir", "data");
+        await().until(() -> {
             assertThat(node.isAlive()).as(output()).isTrue();
             return output().contains("Server is ready");
         });

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starting and stopping, as a service manager does it: by signals, judged by exit status and by what is on stderr. */
 class LifecycleIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
 
     @TempDir
     private Path folder;
@@ -38,23 +37,23 @@ class LifecycleIT {
                     session.streaming().publish("orders", Integer.toString(i).getBytes(StandardCharsets.UTF_8));
                 }
             }
-            assertThat(node.terminate(LIMIT)).isZero();
+            assertThat(node.terminate(TIMEOUT)).isZero();
 
             node.start();
-            node.awaitReady(LIMIT);
+            node.awaitReady(TIMEOUT);
             try (StreamingSession session = open(single, node)) {
                 assertThat(firstHundred(session.streaming())).hasSize(100).startsWith("0", "1");
             }
-            assertThat(node.terminate(LIMIT)).isZero();
+            assertThat(node.terminate(TIMEOUT)).isZero();
         }
     }
 
     @Test
     void shouldHandLeadershipOverBeforeItStops() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startOfSize(3)) {
-            NodeProcess leader = cluster.awaitLeader(LIMIT);
+            NodeProcess leader = cluster.awaitLeader(TIMEOUT);
 
-            assertThat(leader.terminate(LIMIT)).isZero();
+            assertThat(leader.terminate(TIMEOUT)).isZero();
 
             assertThat(cluster.tryLeader())
                     .as("the leader as soon as the old one is gone")
@@ -72,13 +71,13 @@ class LifecycleIT {
         try (ProcessCluster single = ProcessCluster.startOfSize(1)) {
             NodeProcess node = single.nodes().get(0);
             Path operatorPort = node.dataDirectory().resolve("operator");
-            assertThat(node.terminate(LIMIT)).isZero();
+            assertThat(node.terminate(TIMEOUT)).isZero();
             Files.deleteIfExists(operatorPort);
 
             node.change(Installation.launcher(), Map.of("STANCHION_JAVA_OPTS", "-Xlog:class+load:file=" + classes));
             node.start();
-            await().atMost(LIMIT).until(() -> Files.exists(operatorPort));
-            assertThat(node.terminate(LIMIT)).isZero();
+            await().until(() -> Files.exists(operatorPort));
+            assertThat(node.terminate(TIMEOUT)).isZero();
 
             assertThat(classes).content().contains("JdkSslContext").doesNotContain("org.bouncycastle");
         }
@@ -110,7 +109,7 @@ class LifecycleIT {
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).start();
         try {
-            assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as("ended")
                     .isTrue();
             assertThat(process.exitValue()).isEqualTo(1);
@@ -126,7 +125,7 @@ class LifecycleIT {
 
     private static StreamingSession open(ProcessCluster cluster, NodeProcess node)
             throws IOException, InterruptedException {
-        return StreamingSession.open(cluster.clusterId(), "client", cluster.urlsFrom(node), LIMIT);
+        return StreamingSession.open(cluster.clusterId(), "client", cluster.urlsFrom(node), TIMEOUT);
     }
 
     private static Queue<String> firstHundred(StreamingConnection connection) throws Exception {
@@ -134,8 +133,11 @@ class LifecycleIT {
         connection.subscribe(
                 "orders",
                 message -> received.add(new String(message.getData(), StandardCharsets.UTF_8)),
-                new SubscriptionOptions.Builder().deliverAllAvailable().build());
-        await().atMost(LIMIT).until(() -> received.size() >= 100);
+                new SubscriptionOptions.Builder()
+                        .subscriptionTimeout(TIMEOUT)
+                        .deliverAllAvailable()
+                        .build());
+        await().until(() -> received.size() >= 100);
         return received;
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,8 @@ import io.stanchion.chaos.workload.PublishLedger;
 import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
 import io.stanchion.node.admin.ClusterCommand;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** An operator changes the members of a running cluster with {@code stanchion cluster}, while it is being published to. */
+@Soak
 class MembershipIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int PER_SECOND = 250;
     private static final int REFUSED = 1;
     private static final int REMOVED = 5;
@@ -55,9 +58,9 @@ class MembershipIT {
     @Test
     void shouldGrowToFiveAndShrinkToThreeWithoutAnybodyNoticing() throws Exception {
         cluster.startAll();
-        cluster.awaitReady(LIMIT);
+        cluster.awaitReady(TIMEOUT);
         List<String> clientsOf = List.of(cluster.node("b").clientUrl());
-        try (StreamingSession session = StreamingSession.open(cluster.clusterId(), "publisher", clientsOf, LIMIT);
+        try (StreamingSession session = StreamingSession.open(cluster.clusterId(), "publisher", clientsOf, TIMEOUT);
                 DurableSubscriber subscriber = DurableSubscriber.open(new DurableSubscriber.Settings(
                         cluster.clusterId(),
                         "subscriber",
@@ -78,18 +81,16 @@ class MembershipIT {
             changeAnAddress();
 
             isDone.set(true);
-            publishing.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-            await().atMost(LIMIT).until(ledger::isSettled);
+            publishing.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            await().until(ledger::isSettled);
             assertThat(ledger.failures()).isEmpty();
-            await().atMost(LIMIT)
-                    .until(() ->
-                            subscriber.record().missing(ledger.acknowledged()).isEmpty());
+            await().until(() ->
+                    subscriber.record().missing(ledger.acknowledged()).isEmpty());
             assertThat(subscriber.record().tally().violations()).isEmpty();
             assertThat(subscriber.reopenedCount()).isZero();
             for (NodeProcess node : List.of(cluster.node("b"), d, f)) {
-                await().atMost(LIMIT)
-                        .untilAsserted(() ->
-                                assertThat(node.monitor().storedMessages()).isEqualTo(ledger.published()));
+                await().untilAsserted(() ->
+                        assertThat(node.monitor().storedMessages()).isEqualTo(ledger.published()));
             }
         }
     }
@@ -109,18 +110,18 @@ class MembershipIT {
             node.start();
         }
         for (NodeProcess node : List.of(d, e, f)) {
-            await().atMost(LIMIT).until(() -> node.monitor().health().contains("no member of the cluster yet"));
-            await().atMost(LIMIT) // a process that has just started may take long for its first answer
+            await().until(() -> node.monitor().health().contains("no member of the cluster yet"));
+            await() // a process that has just started may take long for its first answer
                     .untilAsserted(() -> assertThat(operatorAt(node, 0, "status"))
                             .contains("b            127.0.0.1")
                             .contains("node " + node.id() + " itself is not one of them: this node is no member"));
         }
-        String wrong = "d=127.0.0.1:" + Ports.free(2);
+        String wrong = "d=127.0.0.1:" + LoopbackPorts.free(2);
         assertThat(refused("add", wrong)).contains("no node answers this leader at", "start node d there first");
         assertThat(cluster.operate(cluster.node("b"), "add", d.plan().peer())).contains("is a member");
         assertThat(done("add", e.plan().peer())).contains("is a member");
-        d.awaitReady(LIMIT);
-        e.awaitReady(LIMIT);
+        d.awaitReady(TIMEOUT);
+        e.awaitReady(TIMEOUT);
         done("transfer", "d"); // of which the configuration of the first three says nothing
     }
 
@@ -131,20 +132,20 @@ class MembershipIT {
         awaitNoticed("e");
         assertThat(refused("remove", "a")).contains("of which c, e cannot be reached: no majority");
         e.start();
-        e.awaitReady(LIMIT);
+        e.awaitReady(TIMEOUT);
     }
 
     /** It has waited for longer than a replica may be down before its node ends. */
     private void replaceTheDeadByTheEmpty() {
         assertThat(f.isAlive()).isTrue();
         assertThat(done("replace", "c", f.plan().peer())).contains("in place of c");
-        f.awaitReady(LIMIT);
+        f.awaitReady(TIMEOUT);
     }
 
     private void shrinkToThree() throws IOException {
         for (NodeProcess node : List.of(cluster.node("a"), e)) {
             assertThat(done("remove", node.id())).contains("no member any more");
-            assertThat(node.awaitEnd(LIMIT)).isEqualTo(REMOVED);
+            assertThat(node.awaitEnd(TIMEOUT)).isEqualTo(REMOVED);
             assertThat(Files.readString(node.logFile())).contains("this node was removed from the cluster");
         }
         assertThat(readyMembers()).containsExactly("b", "d", "f");
@@ -159,9 +160,9 @@ class MembershipIT {
     private void changeAnAddress() {
         f.moveOnItsHost();
         f.start();
-        await().atMost(LIMIT).until(() -> done("status").contains(f.peerAddress()));
-        f.awaitReady(LIMIT);
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(readyMembers()).containsExactly("b", "d", "f"));
+        await().until(() -> done("status").contains(f.peerAddress()));
+        f.awaitReady(TIMEOUT);
+        await().untilAsserted(() -> assertThat(readyMembers()).containsExactly("b", "d", "f"));
     }
 
     private List<String> readyMembers() {
@@ -174,7 +175,7 @@ class MembershipIT {
 
     /** By the leader. Until then a change may be made that it would not survive. */
     private void awaitNoticed(String nodeId) {
-        await().atMost(LIMIT).until(() -> refused("transfer", nodeId).contains("node " + nodeId + " does not answer"));
+        await().until(() -> refused("transfer", nodeId).contains("node " + nodeId + " does not answer"));
     }
 
     private String done(String... command) {

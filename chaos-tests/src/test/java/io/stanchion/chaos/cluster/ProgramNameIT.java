@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.StreamingConnectionFactory;
 import io.nats.streaming.Subscription;
 import io.nats.streaming.SubscriptionOptions;
+import io.stanchion.testkit.LoopbackPorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +20,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator of nats-streaming-server sees of this program under that name, and what differs under its own. */
 class ProgramNameIT {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String REFERENCE = "nats-streaming-server";
     private static final Pattern MEMORY_STORE = Pattern.compile("memory store in (\\S+)");
     private static final int SIGTERM_STATUS = 143;
@@ -48,7 +48,7 @@ class ProgramNameIT {
         }
 
         void awaitLine(String text) {
-            await(text).atMost(LIMIT).until(() -> {
+            await(text).until(() -> {
                 assertThat(process.isAlive() || log().contains(text)).as(log()).isTrue();
                 return log().contains(text);
             });
@@ -60,7 +60,7 @@ class ProgramNameIT {
         }
 
         int status() throws InterruptedException {
-            assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             return process.exitValue();
         }
     }
@@ -153,7 +153,7 @@ class ProgramNameIT {
         try (StreamingConnection client = connect(port, "orders")) {
             Subscription subscription = client.subscribe("foo", message -> received.countDown());
             client.publish("foo", new byte[] {1});
-            assertThat(received.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(received.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             server.awaitLine("Processing ack for subid=");
             subscription.unsubscribe();
             client.subscribe(
@@ -204,7 +204,7 @@ class ProgramNameIT {
         try (StreamingConnection client = connect(port, "orders")) {
             client.subscribe("foo", message -> received.countDown());
             client.publish("foo", new byte[] {1});
-            assertThat(received.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(received.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
     }
 
@@ -226,13 +226,11 @@ class ProgramNameIT {
         String common = "listen: \"127.0.0.1:" + port + "\"\npid_file: \"" + pid + "\"\nlog_file: \"" + log + "\"\n";
         Files.writeString(config, common + "streaming { store: memory }");
         Started server = start("stanchion", "-c", config.toString());
-        await().atMost(LIMIT)
-                .until(() -> Files.exists(pid) && Files.readString(log).contains("Server is ready"));
+        await().until(() -> Files.exists(pid) && Files.readString(log).contains("Server is ready"));
 
         Path moved = Files.move(log, folder.resolve("moved.log"));
         assertThat(start("stanchion", "-sl", "reopen=" + pid).status()).isZero();
-        await().atMost(LIMIT)
-                .until(() -> Files.exists(log) && Files.readString(log).contains("File log re-opened"));
+        await().until(() -> Files.exists(log) && Files.readString(log).contains("File log re-opened"));
         assertThat(Files.readString(moved)).doesNotContain("File log re-opened");
 
         Files.writeString(
@@ -241,7 +239,7 @@ class ProgramNameIT {
                         + "debug: true\nmax_payload: 1KB\nmax_pending: 1MB\nstreaming { store: memory, limits { mc: 5 } }");
         assertThat(start("stanchion", "-sl", "reload=" + server.process().pid()).status())
                 .isZero();
-        await().atMost(LIMIT).until(() -> Files.readString(log).contains("Reloaded server configuration"));
+        await().until(() -> Files.readString(log).contains("Reloaded server configuration"));
         assertThat(Files.readString(log))
                 .contains("Reloaded: debug = true", "Reloaded: streaming.store_limits.max_channels = 5")
                 .contains(
@@ -250,7 +248,7 @@ class ProgramNameIT {
 
         Files.writeString(config, "no_such_key: 1");
         server.signal("HUP");
-        await().atMost(LIMIT).until(() -> Files.readString(log).contains("no_such_key"));
+        await().until(() -> Files.readString(log).contains("no_such_key"));
         server.signal("TERM");
         assertThat(server.status()).isZero();
     }
@@ -301,7 +299,7 @@ class ProgramNameIT {
         Files.writeString(config, common + '"' + first + '"');
         Started server = start(REFERENCE, "-c", config.toString());
         Path file = first.resolve("nats-streaming-server_" + server.process().pid() + ".ports");
-        await().atMost(LIMIT).until(() -> Files.exists(file) && Files.size(file) > 0);
+        await().until(() -> Files.exists(file) && Files.size(file) > 0);
 
         assertThat(Files.readString(file))
                 .startsWith("{\"nats\":[\"nats://127.0.0.1:" + port + "\",")
@@ -311,7 +309,7 @@ class ProgramNameIT {
         Files.writeString(config, common + '"' + second + '"');
         server.signal("HUP");
         Path moved = second.resolve(file.getFileName());
-        await().atMost(LIMIT).until(() -> Files.exists(moved) && !Files.exists(file));
+        await().until(() -> Files.exists(moved) && !Files.exists(file));
         server.signal("TERM");
         assertThat(server.status()).isEqualTo(SIGTERM_STATUS);
         assertThat(moved).doesNotExist();
@@ -321,7 +319,7 @@ class ProgramNameIT {
     void shouldReloadAfterTheStartIfAskedForItDuringTheStart() throws Exception {
         Path id = folder.resolve("early.pid");
         Started server = start(REFERENCE, "-p", freePort(), "-P", id.toString());
-        await().atMost(LIMIT).until(() -> Files.exists(id) && Files.size(id) > 0);
+        await().until(() -> Files.exists(id) && Files.size(id) > 0);
 
         server.signal("HUP");
 
@@ -414,7 +412,7 @@ class ProgramNameIT {
     }
 
     private static String freePort() {
-        return Integer.toString(Ports.free(1));
+        return Integer.toString(LoopbackPorts.free(1));
     }
 
     private static Path memoryStoreOf(Started server) throws IOException {

@@ -1,24 +1,26 @@
 package io.stanchion.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.stanchion.chaos.cluster.NodeNetworks.Roughness;
+import io.stanchion.testkit.Soak;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A wire does what it is told. The kernel at its other end answers echo requests. */
+@Soak
 class RoughWiresIT {
     private static final int PATIENCE_MILLIS = 3_000;
     private static final long DELAY_MILLIS = 150;
 
     @Test
     void shouldDelayAndLoseWhatItCarriesUntilItIsMended(@TempDir Path folder) throws Exception {
-        assumeThat(RoughWires.obstacle()).as("obstacle").isEmpty();
+        RoughWires.obstacle().ifPresent(Assumptions::abort);
         try (NodeNetworks networks = NodeNetworks.createRough(List.of("a", "b"), folder)) {
             InetAddress a = InetAddress.getByName(networks.addressOf("a"));
             InetAddress b = InetAddress.getByName(networks.addressOf("b"));

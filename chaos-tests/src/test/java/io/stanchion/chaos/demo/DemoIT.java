@@ -2,7 +2,7 @@ package io.stanchion.chaos.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.chaos.cluster.Ports;
+import io.stanchion.testkit.LoopbackPorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ class DemoIT {
     @Test
     void shouldPassOnThreeFreePorts() {
         StringWriter output = new StringWriter();
-        int first = Ports.free(3);
+        int first = LoopbackPorts.free(3);
 
         int status = new CommandLine(new Demo())
                 .setOut(new PrintWriter(output))

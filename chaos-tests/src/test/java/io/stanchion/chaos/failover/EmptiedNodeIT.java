@@ -1,5 +1,6 @@
 package io.stanchion.chaos.failover;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +13,7 @@ import io.stanchion.chaos.workload.NumberedPayload;
 import io.stanchion.chaos.workload.PublishLedger;
 import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A node whose disk was replaced, in a cluster whose log does not reach back to the beginning any more. */
+@Soak
 class EmptiedNodeIT {
     private static final int MESSAGES = 40_000;
     private static final int MESSAGE_BYTES = 1024;
@@ -43,7 +46,7 @@ class EmptiedNodeIT {
 
     @Test
     void shouldGetEverythingBackAndThenCarryTheClusterWithOneOther() throws Exception {
-        NodeProcess leader = cluster.awaitLeader(Duration.ofSeconds(20));
+        NodeProcess leader = cluster.awaitLeader(TIMEOUT);
         NodeProcess emptied = cluster.followersOf(leader).get(0);
         try (StreamingSession session = StreamingSession.open(
                 cluster.clusterId(), "publisher", cluster.urlsFrom(leader), Duration.ofSeconds(10))) {
@@ -54,7 +57,7 @@ class EmptiedNodeIT {
             emptied.kill();
             Folders.delete(emptied.dataDirectory());
             publisher.publish(MESSAGES / 2, 0);
-            await().atMost(Duration.ofSeconds(60)).until(ledger::isSettled);
+            await().until(ledger::isSettled);
             assertThat(ledger.failures()).isEmpty();
 
             assertThat(logSegments(leader))
@@ -63,8 +66,8 @@ class EmptiedNodeIT {
                     .noneMatch(segment -> segment.getFileName().toString().startsWith("log_0-"));
 
             emptied.start();
-            emptied.awaitReady(Duration.ofSeconds(60));
-            await().atMost(Duration.ofSeconds(10)) // ready allows for a few entries behind the leader
+            emptied.awaitReady(TIMEOUT);
+            await() // ready allows for a few entries behind the leader
                     .untilAsserted(
                             () -> assertThat(emptied.monitor().storedMessages()).isEqualTo(MESSAGES));
             for (NodeProcess node : cluster.nodes()) {
@@ -80,11 +83,8 @@ class EmptiedNodeIT {
                     "d",
                     1024,
                     Duration.ofSeconds(5)))) {
-                await().atMost(Duration.ofSeconds(60))
-                        .until(() -> subscriber
-                                .record()
-                                .missing(ledger.acknowledged())
-                                .isEmpty());
+                await().until(() ->
+                        subscriber.record().missing(ledger.acknowledged()).isEmpty());
                 assertThat(subscriber.record().tally().violations()).isEmpty();
             }
         }

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.failover;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -45,20 +46,22 @@ class LeaderKillIT {
     @ParameterizedTest
     @EnumSource
     void shouldDeliverEveryAcknowledgedMessageInOrderWhenTheLeaderIsKilled(Through through) throws Exception {
-        NodeProcess leader = cluster.awaitLeader(Duration.ofSeconds(20));
+        NodeProcess leader = cluster.awaitLeader(TIMEOUT);
         NodeProcess gateway =
                 through == Through.LEADER ? leader : cluster.followersOf(leader).get(0);
+        // Publishes that die with their connection are settled by this timeout; no other publish may reach it.
+        Duration pubAckWait = through == Through.LEADER ? Duration.ofSeconds(10) : TIMEOUT;
         try (DurableSubscriber subscriber = subscribe(gateway);
                 StreamingSession session = StreamingSession.open(
-                        cluster.clusterId(), "publisher", cluster.urlsFrom(gateway), Duration.ofSeconds(10))) {
+                        cluster.clusterId(), "publisher", cluster.urlsFrom(gateway), pubAckWait)) {
             Publisher publisher = new Publisher(session.streaming(), "orders", new NumberedPayload(128, SEED));
             PublishLedger ledger = publisher.ledger();
             CompletableFuture<Void> publishing = CompletableFuture.runAsync(() -> publishAll(publisher));
-            await().atMost(Duration.ofSeconds(60)).until(() -> ledger.acknowledgedCount() > MESSAGES / 3);
+            await().until(() -> ledger.acknowledgedCount() > MESSAGES / 3);
 
             leader.kill();
             publishing.join();
-            await().atMost(Duration.ofSeconds(60)).until(ledger::isSettled);
+            await().until(ledger::isSettled);
             leader.start();
 
             if (through == Through.FOLLOWER) {
@@ -66,14 +69,12 @@ class LeaderKillIT {
                         .as("a follower's client must not notice")
                         .isEmpty();
             }
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() ->
-                            subscriber.record().missing(ledger.acknowledged()).isEmpty());
+            await().until(() ->
+                    subscriber.record().missing(ledger.acknowledged()).isEmpty());
             DeliveryRecord.Tally tally = subscriber.record().tally();
             assertThat(tally.violations()).isEmpty();
-            leader.awaitReady(Duration.ofSeconds(60));
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> leader.monitor().storedMessages() >= ledger.acknowledgedCount());
+            leader.awaitReady(TIMEOUT);
+            await().until(() -> leader.monitor().storedMessages() >= ledger.acknowledgedCount());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.failover;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,6 @@ import io.nats.streaming.StreamingConnection;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that are told to stop while clients with default options publish through them, many messages on their way at a time. */
 class PlannedStopIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** Less than the clients' own, so that what they give up is found out here. */
     private static final int IN_FLIGHT = 64;
@@ -53,9 +52,9 @@ class PlannedStopIT {
     void shouldAnswerEveryPublishWhenAllNodesAreRestartedInTurn() throws Exception {
         awaitProgress();
         for (NodeProcess node : cluster.nodes()) {
-            assertThat(node.terminate(PATIENCE)).as(node.id()).isZero();
+            assertThat(node.terminate(TIMEOUT)).as(node.id()).isZero();
             node.start();
-            node.awaitReady(PATIENCE);
+            node.awaitReady(TIMEOUT);
             awaitProgress();
         }
         assertEverythingAnswered();
@@ -64,8 +63,8 @@ class PlannedStopIT {
     @Test
     void shouldAnswerEveryPublishWhenTheLeaderLeavesAsALameDuck() throws Exception {
         awaitProgress();
-        NodeProcess leader = cluster.awaitLeader(PATIENCE);
-        assertThat(leader.becomeLameDuck(PATIENCE)).isZero();
+        NodeProcess leader = cluster.awaitLeader(TIMEOUT);
+        assertThat(leader.becomeLameDuck(TIMEOUT)).isZero();
         awaitProgress();
         assertEverythingAnswered();
     }
@@ -73,14 +72,14 @@ class PlannedStopIT {
     private void awaitProgress() {
         for (Load load : loads) {
             long before = load.answered.get();
-            await().atMost(PATIENCE).until(() -> load.answered.get() > before + 500);
+            await().until(() -> load.answered.get() > before + 500);
         }
     }
 
     private void assertEverythingAnswered() throws Exception {
         for (Load load : loads) {
             load.stop();
-            assertThat(load.inFlight.tryAcquire(IN_FLIGHT, PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(load.inFlight.tryAcquire(IN_FLIGHT, TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as("all publishes are answered")
                     .isTrue();
             assertThat(load.errors).isEmpty();
@@ -101,7 +100,10 @@ class PlannedStopIT {
             connection = NatsStreaming.connect(
                     cluster.clusterId(),
                     "load-" + node.id(),
-                    new Options.Builder().natsUrl(node.clientUrl()).build());
+                    new Options.Builder()
+                            .natsUrl(node.clientUrl())
+                            .connectWait(TIMEOUT)
+                            .build());
             thread = new Thread(() -> publish("channel-" + node.id()), "load-" + node.id());
             thread.start();
         }

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.mutant;
 
+import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.proto.command.DeadLetterProto;
 import net.bytebuddy.asm.Advice;
 
@@ -29,7 +30,25 @@ final class DeliveryMutations {
         }
     }
 
-    /** The messages of a page go out from the last to the first. */
+    /** A page that is sent as a whole has its messages in reverse order. */
+    static final class ReversePage {
+        private ReversePage() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // what is assigned to it is returned
+        static void exit(@Advice.Return(readOnly = false) MessagePage page) {
+            byte[] bytes = new byte[page.length()];
+            int[] ends = new int[page.count()];
+            for (int i = 0; i < ends.length; i++) {
+                System.arraycopy(
+                        page.array(), page.start(i), bytes, bytes.length - page.end(i), page.end(i) - page.start(i));
+                ends[ends.length - 1 - i] = bytes.length - page.start(i);
+            }
+            page = new MessagePage(page.subject(), bytes, ends, page.term());
+        }
+    }
+
+    /** Messages that leave a page one by one, as for prefetching, do so in reverse order. */
     static final class Reorder {
         private Reorder() {}
 

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.mutant;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +12,7 @@ import io.stanchion.chaos.workload.NumberedPayload;
 import io.stanchion.chaos.workload.PublishLedger;
 import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One of three replicas becomes another than the rest, while clients work. They must not notice, and it must not last. */
+@Soak
 class DeviatingReplicaIT {
-    private static final Duration A_MINUTE = Duration.ofSeconds(60);
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final int PER_SECOND = 200;
 
@@ -54,7 +56,7 @@ class DeviatingReplicaIT {
                 .withEnvironment(Map.of("STANCHION_JAVA_OPTS", agent)));
         cluster.startAll();
         cluster.awaitReady(START_LIMIT);
-        NodeProcess leader = cluster.awaitLeader(Duration.ofSeconds(20));
+        NodeProcess leader = cluster.awaitLeader(TIMEOUT);
         NodeProcess victim = cluster.followersOf(leader).get(0);
         NodeProcess gateway = cluster.followersOf(leader).get(1);
         AtomicBoolean enough = new AtomicBoolean();
@@ -67,24 +69,21 @@ class DeviatingReplicaIT {
             awaitEqualBeyond(0);
 
             Files.createFile(victim.logFile().resolveSibling(Deviation.TRIGGER));
-            await().atMost(A_MINUTE)
-                    .until(() -> Files.readString(victim.logFile())
-                            .contains("this node's data can't be trusted: at index "));
+            await().until(() ->
+                    Files.readString(victim.logFile()).contains("this node's data can't be trusted: at index "));
             awaitEqualBeyond(gateway.monitor().equalIndex());
-            victim.awaitReady(A_MINUTE);
+            victim.awaitReady(TIMEOUT);
 
             enough.set(true);
             publishing.join();
-            await().atMost(A_MINUTE).until(ledger::isSettled);
+            await().until(ledger::isSettled);
             assertThat(ledger.failures()).as("clients must not notice").isEmpty();
-            await().atMost(A_MINUTE)
-                    .until(() ->
-                            subscriber.record().missing(ledger.acknowledged()).isEmpty());
+            await().until(() ->
+                    subscriber.record().missing(ledger.acknowledged()).isEmpty());
             assertThat(subscriber.record().tally().violations()).isEmpty();
-            await().atMost(A_MINUTE)
-                    .untilAsserted(() -> assertThat(cluster.nodes())
-                            .allSatisfy(node ->
-                                    assertThat(node.monitor().storedMessages()).isEqualTo(ledger.acknowledgedCount())));
+            await().untilAsserted(() -> assertThat(cluster.nodes())
+                    .allSatisfy(
+                            node -> assertThat(node.monitor().storedMessages()).isEqualTo(ledger.acknowledgedCount())));
         }
     }
 
@@ -92,15 +91,13 @@ class DeviatingReplicaIT {
     private DurableSubscriber subscribe(NodeProcess gateway) {
         DurableSubscriber.Settings settings = new DurableSubscriber.Settings(
                 cluster.clusterId(), "subscriber", cluster.urlsFrom(gateway), "orders", "d", 100, ACK_WAIT);
-        return await().atMost(A_MINUTE)
-                .ignoreException(IOException.class)
+        return await().ignoreException(IOException.class)
                 .until(() -> DurableSubscriber.open(settings), Objects::nonNull);
     }
 
     private void awaitEqualBeyond(long index) {
-        await().atMost(A_MINUTE)
-                .until(() ->
-                        cluster.nodes().stream().allMatch(node -> node.monitor().equalIndex() > index));
+        await().until(() ->
+                cluster.nodes().stream().allMatch(node -> node.monitor().equalIndex() > index));
     }
 
     private static void publishUntil(AtomicBoolean enough, Publisher publisher) {

@@ -23,6 +23,14 @@ enum Mutant {
             "redelivered-flag"),
     MESSAGES_REORDERED(
             "io.stanchion.node.leader.DeliveryPage",
+            "to",
+            DeliveryMutations.ReversePage.class,
+            "kill-leader",
+            4,
+            300,
+            "redelivered-flag"),
+    PREFETCH_REORDERED(
+            "io.stanchion.node.leader.DeliveryPage",
             "message",
             DeliveryMutations.Reorder.class,
             "kill-leader",

@@ -1,36 +1,32 @@
 package io.stanchion.chaos.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.stanchion.chaos.cluster.Installation;
 import io.stanchion.chaos.nemesis.Nemeses;
 import io.stanchion.chaos.nemesis.Nemesis;
-import io.stanchion.chaos.profile.CommitSeed;
+import io.stanchion.testkit.ChildProcess;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests the fault injection itself: it must find a bug that was planted in the server, and name the promise that the bug breaks. Each commit
- * is tried with some of these mutants, chosen by its hash.
+ * Tests the fault injection itself: it must find a bug that was planted in the server, and name the promise that the bug breaks.
  */
-@Tag("chaos")
+@Soak
 class MutantIT {
     private static final String SEED = "1";
-    private static final int PER_COMMIT = 4;
     private static final long LIMIT_SECONDS = 400;
 
     /**
@@ -46,18 +42,10 @@ class MutantIT {
     @TempDir
     private Path folder;
 
-    /** With {@code -Dmutant=NAME} that one, with {@code -Dmutant=all} all of them, otherwise those of this commit. */
+    /** With {@code -Dmutant=NAME} that one, otherwise all. */
     static List<Mutant> chosen() {
         String name = System.getProperty("mutant", "");
-        if (!name.isEmpty() && !name.equals("all")) {
-            return List.of(Mutant.valueOf(name));
-        }
-        List<Mutant> mutants = new ArrayList<>(List.of(Mutant.values()));
-        if (name.isEmpty()) {
-            Collections.shuffle(mutants, new Random(CommitSeed.get()));
-            return mutants.subList(0, PER_COMMIT);
-        }
-        return mutants;
+        return name.isEmpty() ? List.of(Mutant.values()) : List.of(Mutant.valueOf(name));
     }
 
     @ParameterizedTest
@@ -65,7 +53,7 @@ class MutantIT {
     @Timeout(LIMIT_SECONDS + 60)
     void shouldBeFoundOut(Mutant mutant) throws Exception {
         Nemesis nemesis = Nemeses.named(mutant.nemesis).orElseThrow();
-        assumeThat(nemesis.obstacle()).as("obstacle of %s", nemesis.name()).isEmpty();
+        nemesis.obstacle().ifPresent(Assumptions::abort);
         Path report = folder.resolve("report");
         ProcessBuilder suite = new ProcessBuilder(List.of(
                 Installation.launcher().toString(),
@@ -87,22 +75,16 @@ class MutantIT {
                         "STANCHION_JAVA_OPTS",
                         System.getenv().getOrDefault("STANCHION_JAVA_OPTS", "") + " "
                                 + AgentJar.optionFor(folder, mutant.className, mutant.classFile()));
-        Path output = folder.resolve("output");
-        suite.redirectErrorStream(true).redirectOutput(output.toFile());
-        Process process = suite.start();
-        try {
-            assertThat(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
-        } finally {
-            process.destroy(); // which takes its nodes and clients with it
+        String output;
+        try (ChildProcess chaos = new ChildProcess(suite)) {
+            output = chaos.awaitExit(1, Duration.ofSeconds(LIMIT_SECONDS));
         }
-
-        assertThat(process.exitValue()).as(Files.readString(output)).isEqualTo(1);
-        assertThat(report.resolve("report.md")).as(Files.readString(output)).exists();
+        assertThat(report.resolve("report.md")).as(output).exists();
         assertThat(brokenTools(report))
                 .as("what the mutation itself could not do")
                 .isEmpty();
         assertThat(Files.readString(report.resolve("report.md")))
-                .as(Files.readString(output))
+                .as(output)
                 .containsPattern("(?m)^\\*\\*(" + mutant.judges + ")\\*\\*: (?!.*" + SLOW + ")");
     }
 

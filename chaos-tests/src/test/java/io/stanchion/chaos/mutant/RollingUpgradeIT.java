@@ -16,6 +16,7 @@ import io.stanchion.chaos.workload.StreamingSession;
 import io.stanchion.node.admin.OperatorCommand;
 import io.stanchion.proto.command.CommandProto.CommandCase;
 import io.stanchion.raftsm.model.FeatureLevel;
+import io.stanchion.testkit.Soak;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -28,11 +29,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import net.bytebuddy.asm.Advice;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Nodes of two versions run together while an operator upgrades one after the other. */
+@Soak
 class RollingUpgradeIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int PER_SECOND = 200;
@@ -107,6 +110,7 @@ class RollingUpgradeIT {
     }
 
     @Test
+    @Tag("previous-release")
     void shouldUpgradeFromTheLastReleaseWithoutAnybodyNoticing() throws Exception {
         assumeThat(PREVIOUS).as("no -Dprevious=FOLDER").isNotEmpty();
         cluster.nodes().forEach(node -> node.change(Path.of(PREVIOUS, "bin", "stanchion"), Map.of()));

@@ -2,6 +2,7 @@ package io.stanchion.chaos.profile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.chaos.cluster.ClusterVariant;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +18,20 @@ class ChaosSumTest {
     void shouldWriteOneReportOverTheRoundsOfSeveralRuns() throws Exception {
         for (int run = 1; run <= 2; run++) {
             Ledger ledger = Ledger.begin(folder.resolve("run" + run));
-            ledger.add(new Tally("kill-leader", run, 60, true, 100, 99, 1, 0, 300, 4, List.of(800L), List.of()));
+            ledger.add(new Tally(
+                    "kill-leader",
+                    run,
+                    ClusterVariant.PLAIN,
+                    60,
+                    true,
+                    100,
+                    99,
+                    1,
+                    0,
+                    List.of(100L, 100L, 100L),
+                    4,
+                    List.of(800L),
+                    List.of()));
         }
         Path report = folder.resolve("sum.md");
         int status = new CommandLine(new Chaos())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.chaos.nemesis.Nemeses;
 import io.stanchion.chaos.nemesis.Nemesis;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -41,6 +42,15 @@ class MatrixTest {
                 .collect(Collectors.toSet());
 
         assertThat(met).containsAll(Nemeses.all().stream().map(Nemesis::name).toList());
+    }
+
+    @Test
+    void shouldRunEachFaultInEveryVariantWithinFourCycles() {
+        List<Nemesis> kills = Nemeses.all().subList(0, 4);
+        assertThat(Matrix.cycle(kills, 7, Duration.ZERO)
+                        .limit(16)
+                        .map(round -> List.of(round.nemesis(), round.variant())))
+                .doesNotHaveDuplicates();
     }
 
     private static List<Nemesis> firstOf(long seed) {

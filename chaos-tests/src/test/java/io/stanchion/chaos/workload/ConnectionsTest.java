@@ -1,5 +1,6 @@
 package io.stanchion.chaos.workload;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,14 +15,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ConnectionsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final int REFUSALS = 10;
 
     /** Of a client that has given up without a word, nothing is learnt about the server. */
@@ -32,16 +31,16 @@ class ConnectionsTest {
         int port = socket.getLocalPort();
         CompletableFuture<Socket> life = CompletableFuture.supplyAsync(() -> greet(socket));
         try (Connection connection = Nats.connect(Connections.options("test", List.of("nats://127.0.0.1:" + port))
-                .connectionTimeout(LIMIT)
+                .connectionTimeout(TIMEOUT)
                 .connectionListener((source, event) -> disconnects.incrementAndGet())
                 .build())) {
             socket.close();
             life.get().close();
-            await().atMost(LIMIT).until(() -> disconnects.get() > REFUSALS);
+            await().until(() -> disconnects.get() > REFUSALS);
 
             try (ServerSocket again = listen(port)) {
                 CompletableFuture<Socket> another = CompletableFuture.supplyAsync(() -> greet(again));
-                await().atMost(LIMIT).until(another::isDone);
+                await().until(another::isDone);
                 another.get().close();
             }
             assertThat(connection.getStatus()).isNotEqualTo(Connection.Status.CLOSED);

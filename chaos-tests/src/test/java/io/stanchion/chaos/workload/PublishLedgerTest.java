@@ -6,7 +6,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class PublishLedgerTest {
-    private final PublishLedger ledger = new PublishLedger();
+    private long nanos;
+    private final PublishLedger ledger = new PublishLedger(() -> nanos);
 
     @Test
     void shouldBeSettledWhenEveryPublishHasItsAnswer() {
@@ -27,13 +28,11 @@ class PublishLedgerTest {
         ledger.recordPublish();
         ledger.recordAcknowledged(0);
         ledger.resetPause();
-        long idleUntil = System.nanoTime() + 50_000_000;
-        while (System.nanoTime() < idleUntil) {
-            Thread.onSpinWait();
-        }
+        nanos += 50_000_000;
         ledger.recordPublish();
+        nanos += 7_000_000;
         ledger.recordAcknowledged(1);
 
-        assertThat(ledger.longestPauseMillis()).isLessThan(50);
+        assertThat(ledger.longestPauseMillis()).isEqualTo(7);
     }
 }

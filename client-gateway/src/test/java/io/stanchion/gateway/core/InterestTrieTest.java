@@ -3,6 +3,7 @@ package io.stanchion.gateway.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.stanchion.testkit.SeededTest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -102,9 +103,8 @@ class InterestTrieTest {
         assertThat(map.isEmpty()).isTrue();
     }
 
-    @Test
-    void shouldAgreeWithTheNaiveMatcherWhateverComesAndGoes() {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldAgreeWithTheNaiveMatcherWhateverComesAndGoes(long seed) {
         Random random = new Random(seed);
         Map<Interest, String> live = new LinkedHashMap<>();
         List<String> delivered = new ArrayList<>();
@@ -123,32 +123,31 @@ class InterestTrieTest {
                 victim.close();
                 live.remove(victim);
             }
-            compare(randomText(random, false), live, delivered, cache, seed);
+            compare(randomText(random, false), live, delivered, cache);
         }
         new ArrayList<>(live.keySet()).forEach(Interest::close);
         assertThat(router.trie().isEmpty()).isTrue();
     }
 
-    private void compare(
-            String subject, Map<Interest, String> live, List<String> delivered, RouteCache cache, long seed) {
+    private void compare(String subject, Map<Interest, String> live, List<String> delivered, RouteCache cache) {
         Set<String> expected = live.values().stream()
                 .filter(name -> NaiveRouter.matches(name.substring(0, name.indexOf('#')), subject))
                 .collect(Collectors.toCollection(TreeSet::new));
         delivered.clear();
         Message message = new Message(Subject.of(subject), null, 0, Unpooled.EMPTY_BUFFER);
         assertThat(router.publish(message)).isEqualTo(!expected.isEmpty());
-        assertSame(delivered, expected, seed);
+        assertSame(delivered, expected);
 
         delivered.clear();
         Route route = cache.find(
                 router, message.subject().array(), 0, message.subject().length());
         router.publish(message, route);
-        assertSame(delivered, expected, seed);
+        assertSame(delivered, expected);
     }
 
-    private static void assertSame(List<String> delivered, Set<String> expected, long seed) {
-        assertThat(delivered).as("repeat with -Dseed=" + seed).hasSameSizeAs(expected);
-        assertThat(new TreeSet<>(delivered)).as("repeat with -Dseed=" + seed).isEqualTo(expected);
+    private static void assertSame(List<String> delivered, Set<String> expected) {
+        assertThat(delivered).hasSameSizeAs(expected);
+        assertThat(new TreeSet<>(delivered)).isEqualTo(expected);
     }
 
     private static boolean isIn(TokenMap map, TrieNode node) {

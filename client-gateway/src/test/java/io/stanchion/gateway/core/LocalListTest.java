@@ -2,10 +2,10 @@ package io.stanchion.gateway.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.testkit.SeededTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 
 class LocalListTest {
     private static LocalInterest interest(Scope scope) {
@@ -21,9 +21,8 @@ class LocalListTest {
         return content;
     }
 
-    @Test
-    void shouldBeLikeAPlainList() {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldBeLikeAPlainList(long seed) {
         Random random = new Random(seed);
         List<LocalInterest> expected = new ArrayList<>();
         LocalList list = LocalList.EMPTY;
@@ -36,12 +35,11 @@ class LocalListTest {
                 expected.add(added);
                 list = list.with(added);
             }
-            assertThat(list.size()).as("seed " + seed).isEqualTo(expected.size());
+            assertThat(list.size()).isEqualTo(expected.size());
             assertThat(list.hasService())
-                    .as("seed " + seed)
                     .isEqualTo(expected.stream().anyMatch(local -> local.scope() == Scope.SERVICE));
         }
-        assertThat(content(list)).as("seed " + seed).isEqualTo(expected);
+        assertThat(content(list)).isEqualTo(expected);
         for (int i = 0; i < expected.size(); i++) {
             assertThat(list.get(i)).isSameAs(expected.get(i));
         }

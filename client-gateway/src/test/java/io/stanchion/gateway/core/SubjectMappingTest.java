@@ -3,9 +3,9 @@ package io.stanchion.gateway.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.testkit.SeededTest;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -48,9 +48,8 @@ class SubjectMappingTest {
         assertThatThrownBy(() -> SubjectMapping.of(source, target)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    @Test
-    void shouldFindWhatTwoPatternsHaveInCommon() {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldFindWhatTwoPatternsHaveInCommon(long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             Subject one = draw(random, List.of("a", "b", "*", ">"));

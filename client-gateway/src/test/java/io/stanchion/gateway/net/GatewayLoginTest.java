@@ -1,5 +1,6 @@
 package io.stanchion.gateway.net;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Accounts;
@@ -145,11 +146,11 @@ class GatewayLoginTest {
 
         try (RawClient client = RawClient.connected(server.port())) {
             client.say("SUB _INBOX.> 1\r\nPUB request 0\r\n\r\n");
-            assertThat(listened.poll(10, TimeUnit.SECONDS)).isFalse();
+            assertThat(listened.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isFalse();
             client.say("SUB _INBOX.ann 2\r\nPUB request 0\r\n\r\n");
-            assertThat(listened.poll(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(listened.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             client.say("UNSUB 2\r\nPUB request 0\r\n\r\n");
-            assertThat(listened.poll(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(listened.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
     }
 }

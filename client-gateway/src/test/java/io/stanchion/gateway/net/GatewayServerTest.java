@@ -1,5 +1,6 @@
 package io.stanchion.gateway.net;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +13,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Router;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
@@ -177,7 +179,7 @@ class GatewayServerTest {
 
         saturated.set(false);
         server.resumePublishers();
-        client.socket().setSoTimeout(10_000);
+        client.socket().setSoTimeout(TIMEOUT_MILLIS);
         assertThat(client.readLine()).isEqualTo("PONG");
     }
 
@@ -219,11 +221,10 @@ class GatewayServerTest {
         assertThat(server.metrics().connections()).isZero();
     }
 
-    @Test
-    void shouldReturnToWhereItWasAfterAStormOfBadClients() throws Exception {
+    @SeededTest
+    void shouldReturnToWhereItWasAfterAStormOfBadClients(long seed) throws Exception {
         GatewayServer server = start(config());
         RawClient witness = open(RawClient.connected(server.port()));
-        long seed = Long.getLong("seed", System.nanoTime());
         Random random = new Random(seed);
         storm(server, random, 300);
         await().until(() -> server.metrics().connections() == 1);
@@ -231,9 +232,9 @@ class GatewayServerTest {
         for (int i = 0; i < 4; i++) {
             storm(server, random, 500);
         }
-        await("seed " + seed).until(() -> server.metrics().connections() == 1);
+        await().until(() -> server.metrics().connections() == 1);
         assertThat(server.metrics().subscriptions()).isZero();
-        assertThat(directBytes() - before).as("seed " + seed).isLessThanOrEqualTo(16 << 20);
+        assertThat(directBytes() - before).isLessThanOrEqualTo(16 << 20);
         witness.say("PING\r\n");
         assertThat(witness.readUntil("PONG")).isTrue();
     }

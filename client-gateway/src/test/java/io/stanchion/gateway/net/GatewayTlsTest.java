@@ -1,5 +1,7 @@
 package io.stanchion.gateway.net;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,7 +24,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -83,14 +84,14 @@ class GatewayTlsTest {
                 .server("tls://localhost:" + server.port())
                 .sslContext(keys.serverFor(own)) // the same parts, for the other side
                 .maxReconnects(0)
-                .connectionTimeout(Duration.ofSeconds(5));
+                .connectionTimeout(TIMEOUT);
     }
 
     private static void assertServed(Options.Builder options) throws Exception {
         try (Connection nats = Nats.connect(options.build())) {
             var answers = nats.subscribe("a");
             nats.publish("a", "x".repeat(100_000).getBytes(StandardCharsets.US_ASCII));
-            assertThat(answers.nextMessage(Duration.ofSeconds(5)).getData()).hasSize(100_000);
+            assertThat(answers.nextMessage(TIMEOUT).getData()).hasSize(100_000);
         }
     }
 
@@ -177,7 +178,7 @@ class GatewayTlsTest {
 
     /** @return the secured socket, after the first PONG */
     private Socket login(Socket plain) throws Exception {
-        plain.setSoTimeout(10_000);
+        plain.setSoTimeout(TIMEOUT_MILLIS);
         while (plain.getInputStream().read() != '\n') {
             // INFO
         }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.net;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The unmodified Java client. */
 @ExtendWith(LeakWatch.class)
 class RealClientTest {
-    private static final Duration WAIT = Duration.ofSeconds(5);
 
     private final List<Connection> connections = new ArrayList<>();
     private GatewayServer server;
@@ -56,13 +56,13 @@ class RealClientTest {
         Connection bob = connect();
         Subscription all = bob.subscribe("orders.>");
         Subscription one = bob.subscribe("orders.*.new");
-        bob.flush(WAIT);
+        bob.flush(TIMEOUT);
         for (int i = 0; i < 10_000; i++) {
             alice.publish("orders." + i % 7 + ".new", ("order " + i).getBytes(UTF_8));
         }
         for (int i = 0; i < 10_000; i++) {
-            assertThat(text(all.nextMessage(WAIT))).isEqualTo("order " + i);
-            assertThat(text(one.nextMessage(WAIT))).isEqualTo("order " + i);
+            assertThat(text(all.nextMessage(TIMEOUT))).isEqualTo("order " + i);
+            assertThat(text(one.nextMessage(TIMEOUT))).isEqualTo("order " + i);
         }
     }
 
@@ -73,7 +73,7 @@ class RealClientTest {
             Connection connection = connect();
             Dispatcher dispatcher = connection.createDispatcher(message -> member.incrementAndGet());
             dispatcher.subscribe("jobs", "workers");
-            connection.flush(WAIT);
+            connection.flush(TIMEOUT);
         }
         Connection alice = connect();
         for (int i = 0; i < 3000; i++) {
@@ -90,10 +90,10 @@ class RealClientTest {
         Connection service = connect();
         service.createDispatcher(request -> service.publish(request.getReplyTo(), request.getData()))
                 .subscribe("echo");
-        service.flush(WAIT);
+        service.flush(TIMEOUT);
         Connection alice = connect();
         for (int i = 0; i < 500; i++) {
-            Message reply = alice.request("echo", Integer.toString(i).getBytes(UTF_8), WAIT);
+            Message reply = alice.request("echo", Integer.toString(i).getBytes(UTF_8), TIMEOUT);
             assertThat(text(reply)).isEqualTo(Integer.toString(i));
         }
     }
@@ -107,7 +107,7 @@ class RealClientTest {
                 .headers(new Headers().add("Colour", "red", "green"))
                 .data("hi")
                 .build());
-        Message message = subscription.nextMessage(WAIT);
+        Message message = subscription.nextMessage(TIMEOUT);
         assertThat(message.getHeaders().get("Colour")).containsExactly("red", "green");
         assertThat(text(message)).isEqualTo("hi");
     }
@@ -115,10 +115,10 @@ class RealClientTest {
     @Test
     void shouldSayAtOnceThatNobodyResponds() throws Exception {
         Connection alice = connect();
-        assertThatThrownBy(() -> alice.request("nobody", new byte[0]).get(5, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> alice.request("nobody", new byte[0]).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isInstanceOfAny(CancellationException.class, ExecutionException.class);
         Connection patient = connect(Options.builder().reportNoResponders());
-        assertThatThrownBy(() -> patient.request("nobody", new byte[0]).get(5, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> patient.request("nobody", new byte[0]).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(JetStreamStatusException.class)
                 .hasMessageContaining("503");
@@ -130,12 +130,13 @@ class RealClientTest {
         Connection bob = connect();
         AtomicInteger received = new AtomicInteger();
         bob.createDispatcher(message -> received.incrementAndGet()).subscribe("a");
-        bob.flush(WAIT);
+        bob.flush(TIMEOUT);
         for (int i = 0; i < 2000; i++) {
             alice.publish("a", new byte[16]);
         }
-        alice.flush(WAIT);
-        assertThat(bob.drain(WAIT).get(10, TimeUnit.SECONDS)).isTrue();
+        alice.flush(TIMEOUT);
+        assertThat(bob.drain(TIMEOUT).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         assertThat(received).hasValue(2000);
     }
 
@@ -147,13 +148,13 @@ class RealClientTest {
         new Random(1).nextBytes(payload);
         Subscription first = bob.subscribe("big");
         Subscription second = bob.subscribe("*");
-        bob.flush(WAIT);
+        bob.flush(TIMEOUT);
         for (int i = 0; i < 20; i++) {
             alice.publish("big", payload);
         }
         for (int i = 0; i < 20; i++) {
-            assertThat(first.nextMessage(WAIT).getData()).isEqualTo(payload);
-            assertThat(second.nextMessage(WAIT).getData()).isEqualTo(payload);
+            assertThat(first.nextMessage(TIMEOUT).getData()).isEqualTo(payload);
+            assertThat(second.nextMessage(TIMEOUT).getData()).isEqualTo(payload);
         }
         assertThat(alice.getMaxPayload()).isEqualTo(1 << 20);
     }
@@ -166,9 +167,9 @@ class RealClientTest {
         for (int i = 0; i < 10; i++) {
             alice.publish("a", new byte[1]);
         }
-        alice.flush(WAIT);
+        alice.flush(TIMEOUT);
         for (int i = 0; i < 3; i++) {
-            assertThat(subscription.nextMessage(WAIT)).isNotNull();
+            assertThat(subscription.nextMessage(TIMEOUT)).isNotNull();
         }
         await().until(() -> server.metrics().subscriptions() == 0);
         assertThat(server.metrics().outMessages()).isEqualTo(3);
@@ -182,13 +183,13 @@ class RealClientTest {
                 connect(Options.builder().reconnectWait(Duration.ofMillis(10)).maxReconnects(-1));
         await().until(() -> alice.getServers().size() == 2);
         Subscription subscription = alice.subscribe("a");
-        alice.flush(WAIT);
+        alice.flush(TIMEOUT);
 
         server.close();
         await().until(() -> other.metrics().subscriptions() == 1);
         alice.publish("a", "still here".getBytes(UTF_8));
 
-        assertThat(text(subscription.nextMessage(WAIT))).isEqualTo("still here");
+        assertThat(text(subscription.nextMessage(TIMEOUT))).isEqualTo("still here");
         other.close();
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.net;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +24,6 @@ import io.stanchion.gateway.security.jwt.Trust;
 import io.stanchion.gateway.wire.Credentials;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -130,14 +130,12 @@ class TokenLoginTest {
                 Connection same = Nats.connect(credentials(server.port(), account.issueUser(bob, FREE), bob));
                 Connection elsewhere = Nats.connect(credentials(server.port(), other.issueUser(bob, FREE), bob))) {
             Subscription heard = ann.subscribe("news");
-            ann.flush(Duration.ofSeconds(10));
+            ann.flush(TIMEOUT);
             elsewhere.publish("news", "secret".getBytes(StandardCharsets.UTF_8));
-            elsewhere.flush(Duration.ofSeconds(10));
+            elsewhere.flush(TIMEOUT);
             same.publish("news", "public".getBytes(StandardCharsets.UTF_8));
 
-            assertThat(heard.nextMessage(Duration.ofSeconds(10)).getData())
-                    .asString()
-                    .isEqualTo("public");
+            assertThat(heard.nextMessage(TIMEOUT).getData()).asString().isEqualTo("public");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.net;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -28,7 +30,6 @@ import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -45,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real clients that connect with WebSockets: the Java client of NATS, and that of Java itself in place of a browser. */
 @ExtendWith(LeakWatch.class)
 class WebSocketTest {
-    private static final Duration WAIT = Duration.ofSeconds(10);
     private static final User ANN = User.withPassword("ann", Password.of("pw"));
 
     @TempDir
@@ -75,20 +75,20 @@ class WebSocketTest {
     private Options.Builder options(String scheme) {
         return new Options.Builder()
                 .server(scheme + "://localhost:" + server.webSocket().port())
-                .connectionTimeout(WAIT)
+                .connectionTimeout(TIMEOUT)
                 .maxReconnects(0);
     }
 
     private static void assertServed(Connection web, Connection other) throws Exception {
         Subscription atWeb = web.subscribe("to.web");
         Subscription atOther = other.subscribe("to.other");
-        web.flush(WAIT);
-        other.flush(WAIT);
+        web.flush(TIMEOUT);
+        other.flush(TIMEOUT);
         for (int size = 1; size <= 1_000_000; size *= 10) {
             web.publish("to.other", new byte[size]);
             other.publish("to.web", new byte[size]);
-            assertThat(atOther.nextMessage(WAIT).getData()).hasSize(size);
-            assertThat(atWeb.nextMessage(WAIT).getData()).hasSize(size);
+            assertThat(atOther.nextMessage(TIMEOUT).getData()).hasSize(size);
+            assertThat(atWeb.nextMessage(TIMEOUT).getData()).hasSize(size);
         }
     }
 
@@ -118,8 +118,8 @@ class WebSocketTest {
                 Connection first = Nats.connect(options("ws").build());
                 Connection second = Nats.connect(options("ws").build())) {
             assertThat(silent.getInputStream().read()).isEqualTo(-1);
-            first.flush(WAIT);
-            second.flush(WAIT);
+            first.flush(TIMEOUT);
+            second.flush(TIMEOUT);
             try (Socket third = connectedSocket()) {
                 assertThat(third.getInputStream().read()).isEqualTo(-1); // all others have introduced themselves
             }
@@ -166,7 +166,7 @@ class WebSocketTest {
         Nats.connect(options("ws").userInfo("web", "pw").build()).close();
         Browser refused = new Browser();
         say(open(refused, "a=b"), "CONNECT {\"user\":\"plain\",\"pass\":\"pw\"}\r\n");
-        assertThat(refused.closed.get(WAIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("1008 Authentication Failure");
+        assertThat(refused.closed.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("1008 Authentication Failure");
     }
 
     /** Speaks with the server as a browser does. */
@@ -193,11 +193,11 @@ class WebSocketTest {
                 .newWebSocketBuilder()
                 .header("Cookie", cookie)
                 .buildAsync(URI.create("ws://127.0.0.1:" + server.webSocket().port()), browser)
-                .get(WAIT.toSeconds(), TimeUnit.SECONDS);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void say(WebSocket socket, String text) throws Exception {
-        socket.sendText(text, true).get(WAIT.toSeconds(), TimeUnit.SECONDS);
+        socket.sendText(text, true).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -214,11 +214,11 @@ class WebSocketTest {
 
         Browser eve = new Browser();
         say(open(eve, "name=ann; secret=guess"), "CONNECT {\"verbose\":false}\r\nPING\r\n");
-        assertThat(eve.closed.get(WAIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("1008 Authentication Failure");
+        assertThat(eve.closed.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("1008 Authentication Failure");
         assertThat(eve.received).anyMatch(text -> text.contains("-ERR 'Authorization Violation'"));
 
         server.close();
-        assertThat(ann.closed.get(WAIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("1001 Server Shutdown");
+        assertThat(ann.closed.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("1001 Server Shutdown");
     }
 
     /** What a client has published before it hears that it should go still counts. */
@@ -231,7 +231,7 @@ class WebSocketTest {
 
         server.becomeLameDuck();
         server.letGo(left -> {});
-        assertThat(browser.closed.get(WAIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("1001 Server Shutdown");
+        assertThat(browser.closed.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("1001 Server Shutdown");
         await().until(() -> server.connections().open().isEmpty());
         assertThat(server.connections().closed())
                 .singleElement()
@@ -251,7 +251,7 @@ class WebSocketTest {
     private Socket connectedSocket() throws IOException {
         Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.webSocket().port());
-        socket.setSoTimeout((int) WAIT.toMillis());
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
     }
 }

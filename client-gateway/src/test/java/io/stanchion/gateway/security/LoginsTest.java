@@ -7,6 +7,7 @@ import io.nats.client.NKey;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.Credentials;
+import io.stanchion.testkit.SeededTest;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -169,10 +170,9 @@ class LoginsTest {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(signed);
     }
 
-    /** Repeat a run with {@code -Dseed=}. One has found that Java accepts a signature with zeros behind it. */
-    @Test
-    void shouldSurviveAnyKeyAndSignature() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+    /** This test has found that Java accepts a signature with zeros behind it. */
+    @SeededTest
+    void shouldSurviveAnyKeyAndSignature(long seed) throws Exception {
         Random random = new Random(seed);
         SecureRandom repeatable = SecureRandom.getInstance("SHA1PRNG");
         repeatable.setSeed(seed);

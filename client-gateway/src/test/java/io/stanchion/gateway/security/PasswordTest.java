@@ -3,8 +3,8 @@ package io.stanchion.gateway.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.testkit.SeededTest;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,9 +30,8 @@ class PasswordTest {
                 .hasMessage("begins like a bcrypt hash, but is not a complete one");
     }
 
-    @Test
-    void shouldCompareWithAnyCompleteHash() {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldCompareWithAnyCompleteHash(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
             StringBuilder hash = new StringBuilder("$2")

@@ -3,6 +3,7 @@ package io.stanchion.gateway.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,9 +35,8 @@ class PemFilesTest {
         assertThat(PemFiles.privateKey("key", file.toString()).getAlgorithm()).isEqualTo("EC");
     }
 
-    @Test
-    void shouldReadOrRefuseAnyDamagedKey() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldReadOrRefuseAnyDamagedKey(long seed) throws IOException {
         Random random = new Random(seed);
         Path file = folder.resolve("damaged.pem");
         int refused = 0;
@@ -50,12 +50,10 @@ class PemFilesTest {
                 PemFiles.privateKey("key", file.toString());
             } catch (IOException e) {
                 refused++;
-                assertThat(e).as("repeat with -Dseed=" + seed).hasMessageStartingWith("key: ");
-            } catch (RuntimeException e) {
-                throw new AssertionError("repeat with -Dseed=" + seed, e);
+                assertThat(e).hasMessageStartingWith("key: ");
             }
         }
-        assertThat(refused).as("repeat with -Dseed=" + seed).isPositive();
+        assertThat(refused).isPositive();
     }
 
     @Test

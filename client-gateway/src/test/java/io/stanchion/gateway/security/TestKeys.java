@@ -1,20 +1,33 @@
 package io.stanchion.gateway.security;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.List;
+import java.util.Date;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A fresh key with a certificate that it signed itself, made by Java's own tool, and its files. */
+/** A fresh key with a certificate that it signed itself, and its files. */
 public final class TestKeys {
     private static final char[] PASSWORD = "changeit".toCharArray();
     private static final int RSA_2048_HEAD_BYTES = 26;
@@ -30,36 +43,28 @@ public final class TestKeys {
     }
 
     public static TestKeys generate(Path folder, String name, String host) throws Exception {
-        Path file = folder.resolve(name + ".p12");
-        List<String> command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-alias",
-                name,
-                "-keyalg",
-                "RSA",
-                "-keysize",
-                "2048",
-                "-validity",
-                "2",
-                "-dname",
-                "CN=" + name,
-                "-ext",
-                "SAN=dns:" + host,
-                "-storetype",
-                "PKCS12",
-                "-keystore",
-                file.toString(),
-                "-storepass",
-                new String(PASSWORD));
-        Process tool = new ProcessBuilder(command).inheritIO().start();
-        if (tool.waitFor() != 0) {
-            throw new IllegalStateException("keytool failed");
-        }
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(file)) {
-            store.load(in, PASSWORD);
-        }
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(2048);
+        KeyPair pair = generator.generateKeyPair();
+        X500Principal subject = new X500Principal("CN=" + name);
+        Instant now = Instant.now();
+        X509CertificateHolder signed = new JcaX509v3CertificateBuilder(
+                        subject,
+                        BigInteger.valueOf(now.toEpochMilli()),
+                        Date.from(now),
+                        Date.from(now.plus(Duration.ofDays(2))),
+                        subject,
+                        pair.getPublic())
+                .addExtension(
+                        Extension.subjectAlternativeName,
+                        false,
+                        new GeneralNames(new GeneralName(GeneralName.dNSName, host)))
+                .build(new JcaContentSignerBuilder("SHA256withRSA").build(pair.getPrivate()));
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setKeyEntry(name, pair.getPrivate(), PASSWORD, new Certificate[] {
+            new JcaX509CertificateConverter().getCertificate(signed)
+        });
         return new TestKeys(store, folder, name);
     }
 

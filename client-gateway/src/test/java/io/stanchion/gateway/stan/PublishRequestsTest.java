@@ -11,6 +11,7 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.PubAck;
 import io.stanchion.proto.stan.PubMsg;
+import io.stanchion.testkit.SeededTest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -215,9 +216,8 @@ class PublishRequestsTest {
         assertThat(stan.counters.messagesIn()).isEqualTo(2);
     }
 
-    @Test
-    void shouldAgreeWithProtobufAboutRandomMessages() throws Exception {
-        long seed = new Random().nextLong();
+    @SeededTest
+    void shouldAgreeWithProtobufAboutRandomMessages(long seed) throws Exception {
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
             PubMsg publish = PubMsg.newBuilder()
@@ -231,20 +231,19 @@ class PublishRequestsTest {
             stan.log.publications.clear();
             stan.ask(PUB, publish);
             Publication publication = onlyPublication();
-            assertThat(publication.channel()).as("seed %d", seed).isEqualTo(publish.getSubject());
-            assertThat(publication.connId()).as("seed %d", seed).isEqualTo(publish.getConnId());
+            assertThat(publication.channel()).isEqualTo(publish.getSubject());
+            assertThat(publication.connId()).isEqualTo(publish.getConnId());
             if (publish.getConnId().isEmpty()) {
-                assertThat(publication.clientId()).as("seed %d", seed).isEqualTo(publish.getClientId());
+                assertThat(publication.clientId()).isEqualTo(publish.getClientId());
             }
-            assertThat(record(publication)).as("seed %d", seed).isEqualTo(recordOf(publish));
+            assertThat(record(publication)).isEqualTo(recordOf(publish));
             publication.onStored();
-            assertThat(ack().getGuid()).as("seed %d", seed).isEqualTo(publish.getGuid());
+            assertThat(ack().getGuid()).isEqualTo(publish.getGuid());
         }
     }
 
-    @Test
-    void shouldSurviveRandomDamage() {
-        long seed = new Random().nextLong();
+    @SeededTest
+    void shouldSurviveRandomDamage(long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {
             byte[] payload = PUBLISH.toByteArray();

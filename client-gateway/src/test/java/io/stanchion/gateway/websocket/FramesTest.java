@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.stanchion.gateway.websocket.HandshakeRules.Cookies;
+import io.stanchion.testkit.SeededTest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -110,9 +111,8 @@ class FramesTest {
         }
     }
 
-    @Test
-    void shouldInflateAndDeflate() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldInflateAndDeflate(long seed) throws Exception {
         byte[] noise = new byte[60_000];
         new Random(seed).nextBytes(noise);
         String text = "order ".repeat(9_000) + new String(noise, StandardCharsets.ISO_8859_1);
@@ -124,7 +124,7 @@ class FramesTest {
                 client.say(frame(LAST, Arrays.copyOfRange(compressed, half, compressed.length)));
                 client.say(frame(LAST | BINARY, "plain"));
 
-                assertThat(client.received()).as("-Dseed=" + seed).isEqualTo(text + "plain");
+                assertThat(client.received()).isEqualTo(text + "plain");
             }
             client.socket().writeOutbound(Unpooled.copiedBuffer("x".repeat(1_000), StandardCharsets.US_ASCII));
             String sent = client.hear();

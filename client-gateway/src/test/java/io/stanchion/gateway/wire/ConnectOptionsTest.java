@@ -3,6 +3,7 @@ package io.stanchion.gateway.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
@@ -48,10 +49,8 @@ class ConnectOptionsTest {
                 .hasNoCause();
     }
 
-    /** Repeat a run with {@code -Dseed=}. */
-    @Test
-    void shouldRefuseGarbageWithoutAFault() {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldRefuseGarbageWithoutAFault(long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             StringBuilder json = new StringBuilder(RIGHT);
@@ -66,7 +65,7 @@ class ConnectOptionsTest {
             try {
                 new ConnectOptions().merge(bytes(json.toString()));
             } catch (IOException e) {
-                assertThat(e).as("repeat with -Dseed=" + seed).hasMessageNotContaining(SECRET);
+                assertThat(e).hasMessageNotContaining(SECRET);
             }
         }
     }

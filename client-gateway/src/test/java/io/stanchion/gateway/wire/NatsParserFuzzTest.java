@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.stanchion.testkit.SeededTest;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
@@ -45,41 +46,36 @@ class NatsParserFuzzTest {
     private static final int CONTROL_LINE_MAX = 256;
     private static final int PAYLOAD_MAX = 1024;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
-    private final Random random = new Random(seed);
+    private Random random;
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true, true);
     private final CountingSink sink = new CountingSink();
 
-    @Test
-    void shouldNeitherThrowNorLeakNorHoardWhateverComes() {
+    @SeededTest
+    void shouldNeitherThrowNorLeakNorHoardWhateverComes(long seed) {
+        random = new Random(seed);
         for (int round = 0; round < 20_000; round++) {
             NatsParser parser = new NatsParser(allocator, CONTROL_LINE_MAX, PAYLOAD_MAX);
             parser.allowHeaders(random.nextBoolean());
             sink.violations = 0;
             for (int part = 0; part < 1 + random.nextInt(8); part++) {
                 feed(parser, random.nextBoolean() ? randomBytes() : randomPieces());
-                assertThat(parser.carriedBytes())
-                        .as("repeat with -Dseed=" + seed)
-                        .isLessThan(2 * (PAYLOAD_MAX + CONTROL_LINE_MAX) + 2048);
+                assertThat(parser.carriedBytes()).isLessThan(2 * (PAYLOAD_MAX + CONTROL_LINE_MAX) + 2048);
             }
-            assertThat(sink.violations).as("repeat with -Dseed=" + seed).isLessThanOrEqualTo(1);
+            assertThat(sink.violations).isLessThanOrEqualTo(1);
             parser.close();
-            assertThat(allocator.metric().usedDirectMemory())
-                    .as("repeat with -Dseed=" + seed)
-                    .isZero();
+            assertThat(allocator.metric().usedDirectMemory()).isZero();
         }
         assertThat(sink.calls).isGreaterThan(1000);
     }
 
-    @Test
-    void shouldReadTheSameHoweverItIsCut() {
+    @SeededTest
+    void shouldReadTheSameHoweverItIsCut(long seed) {
+        random = new Random(seed);
         for (int round = 0; round < 3000; round++) {
             byte[] bytes = randomPieces();
             String whole = record(bytes, bytes.length);
-            assertThat(record(bytes, 1 + random.nextInt(7)))
-                    .as("repeat with -Dseed=" + seed)
-                    .isEqualTo(whole);
-            assertThat(record(bytes, 1)).as("repeat with -Dseed=" + seed).isEqualTo(whole);
+            assertThat(record(bytes, 1 + random.nextInt(7))).isEqualTo(whole);
+            assertThat(record(bytes, 1)).isEqualTo(whole);
         }
     }
 

@@ -104,8 +104,7 @@ public final class Restoration {
                 LOOPBACK,
                 List.of(ConfiguredMembers.self(config)),
                 true,
-                config.cluster().electionTimeoutMillisMin(),
-                config.cluster().electionTimeoutMillisMax());
+                config.cluster().elections());
     }
 
     private void checkConfiguration(Manifest backup) throws IOException {

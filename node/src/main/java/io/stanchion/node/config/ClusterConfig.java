@@ -16,8 +16,7 @@ public record ClusterConfig(
         String nodeId,
         List<Member> members,
         String listenHost,
-        long electionTimeoutMillisMin,
-        long electionTimeoutMillisMax,
+        ElectionTimeouts elections,
         boolean allowsAddRemoveNode,
         long compareMillis,
         PeerSecurity security) {

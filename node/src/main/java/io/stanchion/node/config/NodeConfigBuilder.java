@@ -206,8 +206,13 @@ final class NodeConfigBuilder {
                 nodeId(),
                 List.copyOf(members),
                 listen.isEmpty() ? ownHost : listen,
-                millis(Settings.ELECTION_TIMEOUT_MIN),
-                millis(Settings.ELECTION_TIMEOUT_MAX),
+                new ElectionTimeouts(
+                        millis(Settings.ELECTION_TIMEOUT_MIN),
+                        millis(Settings.ELECTION_TIMEOUT_MAX),
+                        millis(
+                                values.isSet(Settings.ELECTION_TIMEOUT_FIRST)
+                                        ? Settings.ELECTION_TIMEOUT_FIRST
+                                        : Settings.ELECTION_TIMEOUT_MIN)),
                 values.get(Settings.ALLOW_ADD_REMOVE_NODE),
                 millis(Settings.COMPARE_INTERVAL),
                 PeerSecuritySettings.build(values));

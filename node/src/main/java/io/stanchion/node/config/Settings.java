@@ -327,6 +327,11 @@ final class Settings {
             Kinds.duration(Duration.ofMillis(50)),
             Duration.ofMillis(600),
             "without a leader before a vote");
+    static final Setting<Duration> ELECTION_TIMEOUT_FIRST = cluster(
+            "election_timeout_first",
+            Kinds.duration(Duration.ofMillis(50)),
+            Duration.ZERO,
+            "the same after the start of a node; election_timeout_min if not given");
     static final Setting<Duration> COMPARE_INTERVAL = cluster(
             "compare_interval",
             Kinds.duration(Duration.ZERO),

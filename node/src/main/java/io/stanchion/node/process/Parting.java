@@ -30,7 +30,7 @@ public final class Parting {
     private long graceEndNanos;
     private long owedNanos;
 
-    private Parting(long graceMillis, long spreadMillis, LongSupplier nanoTime) {
+    Parting(long graceMillis, long spreadMillis, LongSupplier nanoTime) {
         this.graceNanos = TimeUnit.MILLISECONDS.toNanos(graceMillis);
         this.spreadNanos = TimeUnit.MILLISECONDS.toNanos(spreadMillis);
         this.nanoTime = nanoTime;
@@ -50,6 +50,11 @@ public final class Parting {
     /** Any thread: from now on nobody waits for anything here. */
     public void hurry() {
         hurry.countDown();
+    }
+
+    /** The monotonic clock of this stop. */
+    long nowNanos() {
+        return nanoTime.getAsLong();
     }
 
     void awaitGrace() throws InterruptedException {

@@ -76,16 +76,17 @@ public final class Retirement {
                 }
             });
         }
-        awaitDrained(anyElsewhere); // without connections, too: clients may be at a NATS server elsewhere, or just gone
+        // Without connections, too: clients may be at a NATS server elsewhere, or just gone.
+        awaitDrained(parting, anyElsewhere);
     }
 
-    private void awaitDrained(boolean anyElsewhere) throws InterruptedException {
+    private void awaitDrained(Parting parting, boolean anyElsewhere) throws InterruptedException {
         CountDownLatch never = new CountDownLatch(1);
-        long begin = System.nanoTime();
+        long begin = parting.nowNanos();
         long led = begin;
         long busy = begin;
         while (!isDrained(anyElsewhere)) {
-            long now = System.nanoTime();
+            long now = parting.nowNanos();
             led = canStore.getAsBoolean() ? now : led;
             busy = parkedBytes.getAsLong() > 0 ? now : busy;
             if (!anyElsewhere && isOver(now - busy, SILENT_MILLIS_MAX)) {

@@ -222,7 +222,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
      * node can have been elected, unless this one has handed leadership over.
      */
     public boolean isHeardByMajority() {
-        long withinMillis = settings.electionMinMillis() * 3 / 4;
+        long withinMillis = settings.elections().minMillis() * 3 / 4;
         RaftServer.Division running = division;
         RoleInfoProto role = running == null ? null : running.getInfo().getRoleInfoProto();
         if (role == null || !role.hasLeaderInfo()) {
@@ -419,7 +419,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
 
     /** A follower that has not answered for longer counts as silent. An idle leader sends two heartbeats per minimum election timeout. */
     public long silentMillis() {
-        return Math.max(SILENT_MILLIS, settings.electionMaxMillis());
+        return Math.max(SILENT_MILLIS, settings.elections().maxMillis());
     }
 
     public NodeVitals vitalsOf(String nodeId) {

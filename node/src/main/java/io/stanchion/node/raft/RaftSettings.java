@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.util.List;
 
@@ -8,7 +9,6 @@ import java.util.List;
  *
  * @param voters all nodes in the configuration file, this one included; they count only at the first start of a new cluster
  * @param isLasting whether each entry is forced to disk, so that it survives a power failure
- * @param electionMinMillis a follower stands for election after this time without a leader, or up to {@code electionMaxMillis}
  */
 public record RaftSettings(
         String clusterId,
@@ -16,8 +16,7 @@ public record RaftSettings(
         String bindHost,
         List<GroupMember> voters,
         boolean isLasting,
-        long electionMinMillis,
-        long electionMaxMillis) {
+        ElectionTimeouts elections) {
 
     public GroupMember self() {
         return voters.stream()

@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.raftsm.ratis.LogBudget;
 import java.nio.file.Path;
 import org.apache.ratis.conf.RaftProperties;
@@ -26,14 +27,13 @@ final class RatisProperties {
     }
 
     private static void elections(RaftProperties properties, RaftSettings settings) {
-        String min = settings.electionMinMillis() + "ms";
-        String max = settings.electionMaxMillis() + "ms";
-        properties.set("raft.server.rpc.timeout.min", min);
-        properties.set("raft.server.rpc.timeout.max", max);
+        ElectionTimeouts timeouts = settings.elections();
+        properties.set("raft.server.rpc.timeout.min", timeouts.minMillis() + "ms");
+        properties.set("raft.server.rpc.timeout.max", timeouts.maxMillis() + "ms");
         // A group of one elects itself, so it need not wait.
         boolean alone = settings.voters().size() == 1;
-        properties.set("raft.server.rpc.first-election.timeout.min", alone ? "10ms" : min);
-        properties.set("raft.server.rpc.first-election.timeout.max", alone ? "20ms" : max);
+        properties.set("raft.server.rpc.first-election.timeout.min", alone ? "10ms" : timeouts.firstMinMillis() + "ms");
+        properties.set("raft.server.rpc.first-election.timeout.max", alone ? "20ms" : timeouts.firstMaxMillis() + "ms");
         // By default a leader that lost contact for a moment may not be a candidate again for ten seconds.
         properties.set("raft.server.leaderelection.leader.step-down.wait-time", "3s");
         properties.set("raft.server.read.option", "LINEARIZABLE");

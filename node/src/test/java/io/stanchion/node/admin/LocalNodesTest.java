@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stanchion.node.admin.LocalNodes.Running;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.ClusterConfig.Member;
+import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.node.config.PeerSecurity;
 import io.stanchion.node.peer.PeerAddress;
 import java.nio.file.Path;
@@ -20,7 +21,14 @@ class LocalNodesTest {
         return new Running(
                 7,
                 clusterId,
-                new ClusterConfig(nodeId, List.of(self, other), listenHost, 1, 2, false, 0, PeerSecurity.NONE));
+                new ClusterConfig(
+                        nodeId,
+                        List.of(self, other),
+                        listenHost,
+                        new ElectionTimeouts(1, 2),
+                        false,
+                        0,
+                        PeerSecurity.NONE));
     }
 
     private static Running single() {
@@ -28,7 +36,8 @@ class LocalNodesTest {
         return new Running(
                 8,
                 "test-cluster",
-                new ClusterConfig("alone", List.of(self), "127.0.0.1", 1, 2, false, 0, PeerSecurity.NONE));
+                new ClusterConfig(
+                        "alone", List.of(self), "127.0.0.1", new ElectionTimeouts(1, 2), false, 0, PeerSecurity.NONE));
     }
 
     @Test

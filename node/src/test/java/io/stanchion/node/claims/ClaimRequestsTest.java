@@ -1,5 +1,6 @@
 package io.stanchion.node.claims;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -83,7 +84,7 @@ class ClaimRequestsTest {
     private String ask(String subject, String body) throws InterruptedException {
         system.publish(new Message(
                 Subject.of(subject), INBOX, 0, Unpooled.wrappedBuffer(body.getBytes(StandardCharsets.UTF_8))));
-        return answers.poll(10, TimeUnit.SECONDS);
+        return answers.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -99,7 +100,7 @@ class ClaimRequestsTest {
         assertThat(ask("$SYS.REQ.ACCOUNT.other.CLAIMS.LOOKUP", "")).isEmpty();
         assertThat(ask("$SYS.REQ.CLAIMS.LIST", "")).endsWith("\"data\":[\"" + id + "\"]}");
         assertThat(ask("$SYS.REQ.CLAIMS.PACK", "")).isEqualTo(id + "|" + operator.accountJwt());
-        assertThat(answers.poll(10, TimeUnit.SECONDS)).isEmpty();
+        assertThat(answers.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEmpty();
         Operators restarted = newOperators();
         requests.change(restarted);
         assertThat(restarted.accounts().find(id)).isNotNull();

@@ -1,5 +1,6 @@
 package io.stanchion.node.cluster;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,13 +10,11 @@ import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Who may vote, and what the others are asked before. */
 class MembershipTest extends MembershipFixture {
-    private static final Duration DEADLINE = Duration.ofMinutes(1);
 
     @Test
     void shouldVoteAtOnceOnItsFirstStartAlone() throws Exception {
@@ -106,7 +105,7 @@ class MembershipTest extends MembershipFixture {
         others.node("c").members = List.of("b", "c");
         others.node("c").leader = "c";
         others.node("c").isAwaitingUs = true;
-        assertThat(membership(DEADLINE, "b", "c").mayVote()).isFalse();
+        assertThat(membership(TIMEOUT, "b", "c").mayVote()).isFalse();
         assertThat(data.stage()).isEqualTo(DataDirectory.Stage.REJOINING);
     }
 
@@ -115,7 +114,7 @@ class MembershipTest extends MembershipFixture {
         others.node("b").upAfter = 3;
         others.node("b").metBirth = "an earlier life";
         others.node("b").leader = "b";
-        assertThat(membership(DEADLINE, "b", "c").mayVote()).isFalse();
+        assertThat(membership(TIMEOUT, "b", "c").mayVote()).isFalse();
     }
 
     @Test

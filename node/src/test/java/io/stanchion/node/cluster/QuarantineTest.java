@@ -8,7 +8,6 @@ import io.stanchion.proto.peer.StandingReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** When a node stops using its data, and when it must go on with it. */
 class QuarantineTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
     private static final StandingReply WELL =
             StandingReply.newBuilder().setLeader("b").build();
 
@@ -49,7 +47,7 @@ class QuarantineTest {
     void shouldHandOverAndRestartWhenTheOthersAreAMajority() throws Exception {
         answers.putAll(Map.of("b", WELL, "c", WELL));
         quarantine("b", "c").quarantine("bad");
-        await().atMost(SOON).until(() -> calls.contains("restart bad"));
+        await().until(() -> calls.contains("restart bad"));
         assertThat(calls).containsExactly("hand over", "restart bad");
         assertThat(data.doubt()).isEqualTo("bad");
     }
@@ -60,7 +58,7 @@ class QuarantineTest {
         Quarantine quarantine = quarantine("b", "c");
         quarantine.quarantine("bad");
         quarantine.quarantine("worse");
-        await().atMost(SOON).until(() -> calls.contains("restart bad"));
+        await().until(() -> calls.contains("restart bad"));
         assertThat(calls).doesNotContain("restart worse");
         assertThat(quarantine.reason()).isEqualTo("bad");
     }
@@ -69,20 +67,18 @@ class QuarantineTest {
     void shouldGoOnUntilTheOthersAreAMajorityWithoutIt() throws Exception {
         answers.put("b", WELL);
         quarantine("b", "c").quarantine("bad");
-        await().atMost(SOON)
-                .until(() -> calls.stream().filter("hand over"::equals).count() >= 2);
+        await().until(() -> calls.stream().filter("hand over"::equals).count() >= 2);
         assertThat(calls).containsOnly("hand over");
         assertThat(data.doubt()).isEmpty();
 
         answers.put(
                 "c",
                 StandingReply.newBuilder().setLeader("b").setDoubt("bad too").build());
-        await().atMost(SOON)
-                .until(() -> calls.stream().filter("hand over"::equals).count() >= 4);
+        await().until(() -> calls.stream().filter("hand over"::equals).count() >= 4);
         assertThat(data.doubt()).isEmpty();
 
         answers.put("c", WELL);
-        await().atMost(SOON).until(() -> calls.contains("restart bad"));
+        await().until(() -> calls.contains("restart bad"));
     }
 
     @Test
@@ -90,7 +86,7 @@ class QuarantineTest {
         answers.putAll(Map.of("b", WELL, "c", WELL));
         handOverFailures.set(2);
         quarantine("b", "c").quarantine("bad");
-        await().atMost(SOON).until(() -> calls.contains("restart bad"));
+        await().until(() -> calls.contains("restart bad"));
         assertThat(calls).containsExactly("hand over", "hand over", "hand over", "restart bad");
     }
 
@@ -98,8 +94,7 @@ class QuarantineTest {
     void shouldNeverLeaveAGroupOfTwo() {
         answers.put("b", WELL);
         quarantine("b").quarantine("bad");
-        await().atMost(SOON)
-                .until(() -> calls.stream().filter("hand over"::equals).count() >= 2);
+        await().until(() -> calls.stream().filter("hand over"::equals).count() >= 2);
         assertThat(calls).containsOnly("hand over");
     }
 
@@ -113,7 +108,7 @@ class QuarantineTest {
     @Test
     void shouldRestartAtOnceWhenTheReplicaIsBroken() {
         quarantine("b", "c").quarantineNow("bad", new IllegalStateException());
-        await().atMost(SOON).until(() -> calls.contains("restart bad"));
+        await().until(() -> calls.contains("restart bad"));
         assertThat(data.doubt()).isEqualTo("bad");
     }
 

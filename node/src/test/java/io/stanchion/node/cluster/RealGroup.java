@@ -1,16 +1,17 @@
 package io.stanchion.node.cluster;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.node.LoopbackPorts;
 import io.stanchion.node.raft.Commands;
 import io.stanchion.node.raft.RaftSettings;
 import io.stanchion.node.raft.TestPublication;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.LogBudget;
+import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A Raft group for tests: real Ratis servers with the real machine, in this JVM, on loopback ports. */
 abstract class RealGroup {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @TempDir
     Path folder;
@@ -56,7 +56,7 @@ abstract class RealGroup {
         List<GroupMember> configured = new ArrayList<>(awaitLeader().raft().members());
         configured.add(new GroupMember(id, "127.0.0.1", LoopbackPorts.free(1), LoopbackPorts.free(1)));
         TestMember joining = new TestMember(
-                new RaftSettings("orders", id, "127.0.0.1", configured, true, 300, 600),
+                new RaftSettings("orders", id, "127.0.0.1", configured, true, TestMember.ELECTIONS),
                 folder.resolve(id),
                 LogBudget.defaults(),
                 running);
@@ -76,7 +76,7 @@ abstract class RealGroup {
         }
         members = Stream.of(ids)
                 .map(id -> new TestMember(
-                        new RaftSettings("orders", id, "127.0.0.1", voters, true, 300, 600),
+                        new RaftSettings("orders", id, "127.0.0.1", voters, true, TestMember.ELECTIONS),
                         folder.resolve(id),
                         budget,
                         running))
@@ -85,7 +85,7 @@ abstract class RealGroup {
     }
 
     static ConditionFactory awaiting() {
-        return await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10));
+        return await().pollInterval(Duration.ofMillis(10));
     }
 
     TestMember awaitLeader() {
@@ -106,7 +106,7 @@ abstract class RealGroup {
                         ReplicatedLog.NO_CHANNEL,
                         Commands.openSession("me"),
                         reply -> answer.complete(StanErrors.of(reply.getRefusal())));
-        assertThat(answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEmpty();
+        assertThat(answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEmpty();
     }
 
     /** Returns what became of it. */

@@ -1,16 +1,17 @@
 package io.stanchion.node.cluster;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.node.LoopbackPorts;
 import io.stanchion.node.raft.Commands;
 import io.stanchion.node.raft.RaftSettings;
 import io.stanchion.node.raft.TestPublication;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.LogBudget;
+import io.stanchion.testkit.LoopbackPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +25,6 @@ import org.awaitility.core.ConditionFactory;
 
 /** Three members that have published something in two terms, so that each has a closed segment of the log and an open one. */
 final class TestGroup implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     final Map<String, TestMember> running = new ConcurrentHashMap<>();
     final List<TestMember> members;
@@ -36,7 +36,7 @@ final class TestGroup implements AutoCloseable {
                 .toList();
         members = voters.stream()
                 .map(self -> new TestMember(
-                        new RaftSettings("orders", self.nodeId(), "127.0.0.1", voters, true, 300, 600),
+                        new RaftSettings("orders", self.nodeId(), "127.0.0.1", voters, true, TestMember.ELECTIONS),
                         folder.resolve(self.nodeId()),
                         LogBudget.defaults(),
                         running))
@@ -55,7 +55,7 @@ final class TestGroup implements AutoCloseable {
                         ReplicatedLog.NO_CHANNEL,
                         Commands.openSession("me"),
                         reply -> answer.complete(StanErrors.of(reply.getRefusal())));
-        assertThat(answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEmpty();
+        assertThat(answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEmpty();
         group.publish(40);
         new Group(group.awaitLeader().raft()).handOver();
         group.awaitLeader();
@@ -115,7 +115,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     private static ConditionFactory awaiting() {
-        return await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5));
+        return await().pollInterval(Duration.ofMillis(5));
     }
 
     @Override

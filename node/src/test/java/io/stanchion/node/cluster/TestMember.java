@@ -3,6 +3,7 @@ package io.stanchion.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.node.disk.DamagedDataException;
 import io.stanchion.node.disk.DataDirectory;
 import io.stanchion.node.disk.Scrub;
@@ -38,6 +39,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The Raft side of one node: all that is real, but the other nodes are asked by a call instead of over the peer port. */
 final class TestMember implements RoleListener, Membership.Peers, GroupRole, MembershipWatch.Events {
+    /** Long enough that a busy machine causes no election. */
+    static final ElectionTimeouts ELECTIONS = new ElectionTimeouts(1_000, 1_500, 300);
+
     private static final long TOGETHER_SECONDS_MAX = 60;
 
     /** Checkpoints that this node has pulled. */
@@ -189,23 +193,17 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
         List<GroupMember> voters = settings.voters().stream()
                 .map(voter -> voter.nodeId().equals(id()) ? place : voter)
                 .toList();
-        return with(voters, settings.electionMinMillis(), settings.electionMaxMillis());
+        return with(voters, settings.elections());
     }
 
     /** The same member with other election timeouts: the shortest one of a group wins the election. */
     TestMember electing(long minMillis, long maxMillis) {
-        return with(settings.voters(), minMillis, maxMillis);
+        return with(settings.voters(), new ElectionTimeouts(minMillis, maxMillis));
     }
 
-    private TestMember with(List<GroupMember> voters, long electionMinMillis, long electionMaxMillis) {
+    private TestMember with(List<GroupMember> voters, ElectionTimeouts elections) {
         RaftSettings other = new RaftSettings(
-                settings.clusterId(),
-                settings.nodeId(),
-                settings.bindHost(),
-                voters,
-                settings.isLasting(),
-                electionMinMillis,
-                electionMaxMillis);
+                settings.clusterId(), settings.nodeId(), settings.bindHost(), voters, settings.isLasting(), elections);
         return new TestMember(other, folder, budget, group);
     }
 

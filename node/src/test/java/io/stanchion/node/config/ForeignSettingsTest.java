@@ -353,7 +353,8 @@ class ForeignSettingsTest {
         Path file = write("streaming { dir: d, cluster { node_id: a, peers: [\"a=127.0.0.1:6222\"],"
                 + " raft_heartbeat_timeout: \"" + timeout + "\" } }");
         ClusterConfig cluster = load(Program.STANCHION, "-c", file.toString()).cluster();
-        assertThat(cluster.electionTimeoutMillisMax()).isEqualTo(2 * cluster.electionTimeoutMillisMin());
+        assertThat(cluster.elections().maxMillis())
+                .isEqualTo(2 * cluster.elections().minMillis());
     }
 
     @Test

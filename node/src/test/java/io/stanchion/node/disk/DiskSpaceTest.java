@@ -1,5 +1,6 @@
 package io.stanchion.node.disk;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ class DiskSpaceTest {
             return 0;
         })) {
             space.start(attempts::incrementAndGet);
-            assertThat(measuring.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(measuring.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(space.isShort()).isFalse();
             assertThat(space.freeBytes()).isEqualTo(Long.MAX_VALUE);
         }

@@ -1,5 +1,6 @@
 package io.stanchion.node.external;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ class AdmissionTest {
         clear.set(true);
         admission.look();
 
-        assertThat(waiting.get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -41,6 +42,6 @@ class AdmissionTest {
 
         admission.close();
 
-        assertThat(waiting.get(10, TimeUnit.SECONDS)).isFalse();
+        assertThat(waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isFalse();
     }
 }

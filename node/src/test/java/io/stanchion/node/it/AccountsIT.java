@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Three nodes with accounts, and the public Java clients. */
 class AccountsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final String ACCOUNTS = """
             accounts {
               SHOP {
@@ -60,7 +61,7 @@ class AccountsIT {
         Connection connection = Nats.connect(new Options.Builder()
                 .server("nats://127.0.0.1:" + cluster.nodes().get(node).clientPort())
                 .userInfo(user, "pw")
-                .connectionTimeout(LIMIT)
+                .connectionTimeout(TIMEOUT)
                 .build());
         opened.add(0, connection);
         return connection;
@@ -71,12 +72,12 @@ class AccountsIT {
         Subscription shop = connect("ann", 0).subscribe("orders");
         Subscription stock = connect("bob", 1).subscribe("orders");
         Connection other = connect("ann", 2);
-        await().atMost(LIMIT).until(() -> {
+        await().until(() -> {
             other.publish("orders", text("for the shop"));
             return shop.nextMessage(Duration.ofMillis(100)) != null;
         });
         Connection inStock = connect("bob", 0);
-        await().atMost(LIMIT).until(() -> {
+        await().until(() -> {
             inStock.publish("orders", text("for the stock"));
             Message heard = stock.nextMessage(Duration.ofMillis(100));
             assertThat(heard == null ? "for the stock" : new String(heard.getData(), StandardCharsets.UTF_8))
@@ -92,12 +93,12 @@ class AccountsIT {
                 .subscribe("price");
         Connection stock = connect("bob", 1);
         Subscription orders = stock.subscribe("shop.orders.>");
-        await().atMost(LIMIT).until(() -> {
+        await().until(() -> {
             shop.publish("orders.new", text("order"));
             Message heard = orders.nextMessage(Duration.ofMillis(100));
             return heard != null && heard.getSubject().equals("shop.orders.new");
         });
-        await().atMost(LIMIT).until(() -> {
+        await().until(() -> {
             Message answer = stock.request("shop.price", text("?"), Duration.ofMillis(500));
             return answer != null && new String(answer.getData(), StandardCharsets.UTF_8).equals("7");
         });
@@ -108,7 +109,7 @@ class AccountsIT {
     void shouldServeStreamingInOneAccount() throws Exception {
         StreamingConnection session = open(connect("bob", 0));
         Received received = new Received();
-        session.subscribe("channel", received);
+        session.subscribe("channel", received, options().build());
         session.publish("channel", text("hello"));
         received.awaitTexts("hello");
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,7 +23,6 @@ import picocli.CommandLine;
 
 /** Backs up running nodes, loses all of them, and starts a new cluster from the backup. */
 class BackupIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final StringWriter out = new StringWriter();
 
@@ -41,14 +41,13 @@ class BackupIT {
 
     private void backUp(TestCluster cluster) {
         // The port for operators of a single node opens in the background.
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(run(
-                                new BackupCommand(),
-                                backups.toString(),
-                                "-c",
-                                configOf(cluster.nodes().get(0))))
-                        .as(out.toString())
-                        .isZero());
+        await().untilAsserted(() -> assertThat(run(
+                        new BackupCommand(),
+                        backups.toString(),
+                        "-c",
+                        configOf(cluster.nodes().get(0))))
+                .as(out.toString())
+                .isZero());
     }
 
     private static Received subscribe(StreamingConnection session, SubscriptionOptions.Builder options)
@@ -59,16 +58,13 @@ class BackupIT {
     }
 
     private static SubscriptionOptions.Builder worker() {
-        return new SubscriptionOptions.Builder()
-                .durableName("worker")
-                .manualAcks()
-                .deliverAllAvailable();
+        return options().durableName("worker").manualAcks().deliverAllAvailable();
     }
 
     /** Acks reach the log some tenths of a second later. */
     private static void awaitQuietLog(TestNode node) {
         List<String> seen = new ArrayList<>();
-        await().atMost(LIMIT).pollInterval(Duration.ofMillis(300)).until(() -> {
+        await().pollInterval(Duration.ofMillis(300)).until(() -> {
             seen.add(node.metrics().stream()
                     .filter(line -> line.startsWith("stanchion_raft_applied_index"))
                     .findFirst()
@@ -92,7 +88,7 @@ class BackupIT {
                 received.all().get(0).ack();
                 received.all().get(1).ack();
                 ClusterTestBase.publish(alice, "orders", "4");
-                Received all = subscribe(alice, new SubscriptionOptions.Builder().deliverAllAvailable());
+                Received all = subscribe(alice, options().deliverAllAvailable());
                 all.awaitTexts("1", "2", "3", "4");
                 stored = all.all();
                 awaitQuietLog(first);
@@ -119,7 +115,7 @@ class BackupIT {
             try (StanClients clients = new StanClients(cluster)) {
                 StreamingConnection alice =
                         clients.open("alice", cluster.nodes().get(size - 1));
-                Received again = subscribe(alice, new SubscriptionOptions.Builder().deliverAllAvailable());
+                Received again = subscribe(alice, options().deliverAllAvailable());
                 again.awaitTexts("1", "2", "3", "4");
                 assertThat(again.sequences()).containsExactly(1L, 2L, 3L, 4L);
                 assertThat(again.all())

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,12 +10,13 @@ import io.stanchion.proto.stan.CloseResponse;
 import io.stanchion.proto.stan.ConnectResponse;
 import io.stanchion.proto.stan.PubAck;
 import io.stanchion.proto.stan.SubscriptionResponse;
+import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -26,7 +28,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whatever a stranger sends, the node answers what the specification says, and goes on serving others. */
 class BadInputIT extends ClusterTestBase {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final byte[] GARBAGE = "dummy".getBytes(US_ASCII);
 
     @AfterEach
@@ -86,11 +87,14 @@ class BadInputIT extends ClusterTestBase {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void shouldSurviveRandomRequests(Through through) throws Exception {
-        long seed = System.nanoTime();
-        Random random = new Random(seed);
+    @SeededTest
+    void shouldSurviveRandomRequests(long seed) throws Exception {
+        for (Through through : Through.values()) {
+            sendRandomRequests(through, new Random(seed));
+        }
+    }
+
+    private void sendRandomRequests(Through through, Random random) throws IOException {
         String[] subjects = {
             "_STAN.discover.it-cluster",
             "_STAN.discover.it-cluster.pings",
@@ -111,8 +115,6 @@ class BadInputIT extends ClusterTestBase {
                         subjects[random.nextInt(subjects.length)], random.nextBoolean() ? "_INBOX.x" : null, payload);
             }
             nats.roundTrip();
-        } catch (IOException | AssertionError e) {
-            throw new AssertionError("seed " + seed, e);
         }
     }
 
@@ -126,7 +128,7 @@ class BadInputIT extends ClusterTestBase {
         try (RawNatsClient nats = RawNatsClient.connect(cluster().awaitLeader().clientPort())) {
             nats.send(line);
             assertThat(nats.nextLine()).isEqualTo(answer);
-            assertThat(nats.awaitClosedByServer(LIMIT)).isTrue();
+            assertThat(nats.awaitClosedByServer(TIMEOUT)).isTrue();
         }
     }
 
@@ -135,7 +137,7 @@ class BadInputIT extends ClusterTestBase {
         try (RawNatsClient nats = RawNatsClient.connect(cluster().awaitLeader().clientPort())) {
             nats.sendRaw(("PUB " + "a".repeat(8192)).getBytes(US_ASCII));
             assertThat(nats.nextLine()).isEqualTo("-ERR 'maximum control line exceeded'");
-            assertThat(nats.awaitClosedByServer(LIMIT)).isTrue();
+            assertThat(nats.awaitClosedByServer(TIMEOUT)).isTrue();
         }
     }
 
@@ -154,14 +156,13 @@ class BadInputIT extends ClusterTestBase {
             try (RawNatsClient nats =
                     RawNatsClient.connect(cluster().awaitLeader().clientPort())) {
                 nats.send(line);
-                assertThat(nats.awaitClosedByServer(LIMIT)).as(line).isTrue();
+                assertThat(nats.awaitClosedByServer(TIMEOUT)).as(line).isTrue();
             }
         }
     }
 
-    @Test
-    void shouldSurviveRandomBytes() throws Exception {
-        long seed = System.nanoTime();
+    @SeededTest
+    void shouldSurviveRandomBytes(long seed) throws Exception {
         Random random = new Random(seed);
         String[] starts = {
             "", "PUB a ", "HPUB a 5 ", "SUB ", "CONNECT {\"", "PING\r\n", "UNSUB ", "MSG ", "PUB a 5\r\nhel"
@@ -174,25 +175,21 @@ class BadInputIT extends ClusterTestBase {
                 socket.getOutputStream().write(noise);
             } catch (SocketException e) {
                 // closed by the node in the middle of the noise, which is its good right
-            } catch (IOException e) {
-                throw new AssertionError("seed " + seed, e);
             }
         }
     }
 
+    @Soak
     @Test
     void shouldForgetThousandsOfConnectionsThatWereOpenedAndDropped() throws Exception {
         openAndDrop(500); // fills the caches that stay
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> cluster().nodes().get(0).connections() == 0);
+        await().until(() -> cluster().nodes().get(0).connections() == 0);
         long before = usedHeapBytes();
 
         openAndDrop(4000);
 
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> cluster().nodes().get(0).connections() == 0);
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(usedHeapBytes()).isLessThan(before + (24L << 20)));
+        await().until(() -> cluster().nodes().get(0).connections() == 0);
+        await().untilAsserted(() -> assertThat(usedHeapBytes()).isLessThan(before + (24L << 20)));
     }
 
     private void openAndDrop(int count) throws IOException {

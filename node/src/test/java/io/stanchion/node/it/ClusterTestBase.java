@@ -1,11 +1,13 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
 import io.nats.streaming.SubscriptionOptions;
 import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,8 +55,9 @@ abstract class ClusterTestBase {
         return clients.open(clientId, through.of(cluster));
     }
 
+    /** The ack wait is so long that no test passes because it has expired. */
     static SubscriptionOptions.Builder options() {
-        return new SubscriptionOptions.Builder();
+        return new SubscriptionOptions.Builder().subscriptionTimeout(TIMEOUT).ackWait(Duration.ofHours(1));
     }
 
     static Received subscribe(StreamingConnection session, String channel, SubscriptionOptions.Builder options)

@@ -1,7 +1,9 @@
 package io.stanchion.node.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.stan.PubMsg;
 import java.io.IOException;
@@ -81,6 +83,22 @@ abstract class ConformanceTestBase {
                         .getError())
                 .isEmpty();
         return new RawSession(stan, clientId);
+    }
+
+    /** Waits until the log has the acks of the only consumer of a channel. No redelivery of those messages begins afterwards. */
+    void awaitRecorded(Way way, String channel, long lastSent, int pending) throws IOException {
+        TestNode node = world().gateway(way);
+        await().untilAsserted(() -> {
+            JsonNode page = node.page("/streaming/channelsz?subs=1&channel=" + channel);
+            assertThat(page.findValues("last_sent").stream()
+                            .mapToLong(JsonNode::asLong)
+                            .max())
+                    .hasValue(lastSent);
+            assertThat(page.findValues("pending_count").stream()
+                            .mapToInt(JsonNode::asInt)
+                            .sum())
+                    .isEqualTo(pending);
+        });
     }
 
     /** An ack wait that is shorter than the protocol allows, for servers that were told to take it. */

@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A single node and a cluster with the same settings, each started when a test wants it first. Used by one test thread. */
+/** A single node, a stable cluster and a cluster for failovers, with the same settings, each started when a test wants it first. Used by one test thread. */
 final class ConformanceWorld implements AutoCloseable {
     private final List<String> settings;
     private @Nullable TestCluster single;
     private @Nullable TestCluster cluster;
+    private @Nullable TestCluster failing;
     private @Nullable TestNode lost;
 
     ConformanceWorld(List<String> settings) {
@@ -25,13 +26,17 @@ final class ConformanceWorld implements AutoCloseable {
     }
 
     TestCluster nodes(Way way) throws IOException {
-        return way == Way.SINGLE ? single() : cluster();
+        return switch (way) {
+            case SINGLE -> single();
+            case LEADER, FOLLOWER -> cluster();
+            case LEADER_LOST -> failing();
+        };
     }
 
     /** Loses the leader, if that is the way; returns when another one leads. It comes back before the next test. */
     void disturb(Way way) throws IOException {
         if (way == Way.LEADER_LOST) {
-            TestCluster nodes = cluster();
+            TestCluster nodes = failing();
             lost = nodes.stopLeader();
             nodes.awaitLeader();
         }
@@ -51,10 +56,17 @@ final class ConformanceWorld implements AutoCloseable {
         return cluster;
     }
 
+    private TestCluster failing() throws IOException {
+        if (failing == null) {
+            failing = TestCluster.start(3, settings, List.of(TestCluster.QUICK_FAILOVER));
+        }
+        return failing;
+    }
+
     /** All nodes run again. */
     void mend() {
-        if (lost != null && cluster != null) {
-            cluster.restart(lost);
+        if (lost != null && failing != null) {
+            failing.restart(lost);
             lost = null;
         }
     }
@@ -62,9 +74,11 @@ final class ConformanceWorld implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (TestCluster first = single;
-                TestCluster second = cluster) {
+                TestCluster second = cluster;
+                TestCluster third = failing) {
             single = null;
             cluster = null;
+            failing = null;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,7 +32,7 @@ class DeadLetterIT {
     }
 
     private static SubscriptionOptions durable(String name) {
-        return new SubscriptionOptions.Builder()
+        return options()
                 .durableName(name)
                 .manualAcks()
                 .maxInFlight(1)
@@ -61,9 +62,7 @@ class DeadLetterIT {
 
         Received dead = new Received();
         session.subscribe(
-                "dead.orders.eu",
-                dead,
-                new SubscriptionOptions.Builder().deliverAllAvailable().build());
+                "dead.orders.eu", dead, options().deliverAllAvailable().build());
         dead.awaitTexts("bad");
         received.awaitCount(received.texts().lastIndexOf("bad") + 2);
 

@@ -17,10 +17,14 @@ class DurableIT extends ClusterTestBase {
         String channel = "resume-" + through;
         StreamingConnection session = open("resume-" + through, through);
         Received before = new Received();
-        Subscription durable =
-                subscribe(session, channel, before, options().durableName("d").deliverAllAvailable());
+        Subscription durable = subscribe(
+                session,
+                channel,
+                before,
+                options().durableName("d").deliverAllAvailable().manualAcks());
         publish(session, channel, "1", "2");
         before.awaitTexts("1", "2");
+        before.ackAll();
         durable.close();
         publish(session, channel, "3", "4");
 
@@ -37,9 +41,11 @@ class DurableIT extends ClusterTestBase {
     void shouldResumeInANewSessionThroughAnotherNode(Through through) throws Exception {
         String channel = "move-" + through;
         StreamingConnection first = open("move-" + through, through);
-        Received before = subscribe(first, channel, options().durableName("d").deliverAllAvailable());
+        Received before = subscribe(
+                first, channel, options().durableName("d").deliverAllAvailable().manualAcks());
         publish(first, channel, "1", "2");
         before.awaitTexts("1", "2");
+        before.ackAll();
         first.close();
 
         Through other = through == Through.LEADER ? Through.FOLLOWER : Through.LEADER;

@@ -1,10 +1,10 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.streaming.StreamingConnection;
-import io.nats.streaming.SubscriptionOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -61,8 +61,9 @@ class EncryptedIT {
         session.subscribe(
                 "channel-of-mine",
                 received,
-                new SubscriptionOptions.Builder()
+                options()
                         .durableName("durable-of-mine")
+                        .manualAcks()
                         .deliverAllAvailable()
                         .build());
         return received;
@@ -96,6 +97,7 @@ class EncryptedIT {
         Received received = subscribe(session);
         publish(session, 1, 50);
         received.awaitTexts(texts(1, 50));
+        received.ackAll();
         session.close();
 
         TestNode old = cluster.stopLeader();

@@ -48,7 +48,7 @@ class ExternalClusterIT {
         for (int i = 0; i < 50; i++) {
             client.publish("_STAN.discover." + cluster.clusterId(), "_INBOX.answers", new byte[0]);
         }
-        await().atMost(Duration.ofSeconds(10)).until(() -> answers.size() >= 50);
+        await().until(() -> answers.size() >= 50);
         assertThat(answers).hasSize(50).allMatch(answer -> answer.contains("stan: invalid connection request"));
 
         nats.open(cluster.clusterId(), "a-round-trip-later");
@@ -57,7 +57,8 @@ class ExternalClusterIT {
 
     @Test
     void shouldGoOnWithTheNextLeader() throws Exception {
-        StreamingConnection subscriber = nats.open(cluster.clusterId(), "subscriber");
+        StreamingConnection subscriber =
+                nats.open(cluster.clusterId(), "subscriber", nats.connect(), Duration.ofSeconds(2));
         Received received =
                 subscribe(subscriber, "orders", options().durableName("d").deliverAllAvailable());
         try (RawStanClient publisher = new RawStanClient(nats.port(), cluster.clusterId())) {
@@ -71,15 +72,14 @@ class ExternalClusterIT {
         }
         List<String> all =
                 IntStream.rangeClosed(1, 100).mapToObj(Integer::toString).toList();
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(new LinkedHashSet<>(received.texts())).containsExactlyElementsOf(all));
         nats.open(cluster.clusterId(), "newcomer");
     }
 
     /** While nobody leads, nobody takes a publish; its ack does not come, and it is for the publisher to try again. */
     private static void publishUntilStored(StreamingConnection session, String text) {
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        await().until(() -> {
             try {
                 session.publish("orders", text.getBytes(UTF_8));
                 return true;
@@ -95,7 +95,7 @@ class ExternalClusterIT {
         TestNode leader = cluster.awaitLeader();
         nats.stop();
         await().until(() -> cluster.nodes().stream().noneMatch(TestNode::isReady));
-        await().during(Duration.ofSeconds(4)).atMost(Duration.ofSeconds(6)).until(leader::isLeader);
+        await().during(Duration.ofSeconds(4)).failFast(() -> !leader.isLeader()).until(leader::isLeader);
         nats.start();
         cluster.awaitReady();
 

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.google.protobuf.ByteString;
 import io.nats.client.Connection;
@@ -18,6 +19,7 @@ import io.stanchion.proto.stan.PubAck;
 import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.proto.stan.SubscriptionResponse;
 import io.stanchion.proto.stan.UnsubscribeRequest;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -62,10 +64,14 @@ class ExternalNatsIT {
     void shouldServeClientsOfANatsServerElsewhere() throws Exception {
         StreamingConnection session = open("me");
         Received first = new Received();
-        var subscription =
-                subscribe(session, "orders", first, options().durableName("d").deliverAllAvailable());
+        var subscription = subscribe(
+                session,
+                "orders",
+                first,
+                options().durableName("d").deliverAllAvailable().manualAcks());
         publish(session, "orders", "1", "2", "3");
         first.awaitTexts("1", "2", "3");
+        first.ackAll();
         subscription.close();
         publish(session, "orders", "4");
 
@@ -102,22 +108,30 @@ class ExternalNatsIT {
     }
 
     @Test
-    void shouldRefuseAClientIdInUseAndReplaceADeadOneAtOnce() throws Exception {
+    void shouldRefuseAClientIdInUseAndReplaceADeadOne() throws Exception {
         Connection through = nats.connect();
         nats.open(single.clusterId(), "mine", through);
         assertThatThrownBy(() -> open("mine")).hasMessage("stan: clientID already registered");
 
         through.close(); // no CloseRequest
-        long began = System.nanoTime();
         StreamingConnection again = open("mine");
 
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(5));
         publish(again, "orders", "1");
+    }
+
+    @Soak
+    @Test
+    void shouldReplaceADeadSessionWithinSeconds() throws Exception {
+        Connection through = nats.connect();
+        nats.open(single.clusterId(), "mine", through);
+        through.close();
+
+        assertTimeout(Duration.ofSeconds(5), () -> open("mine"));
     }
 
     @Test
     void shouldGoOnWhenNatsWasAway() throws Exception {
-        StreamingConnection session = open("patient");
+        StreamingConnection session = nats.open(single.clusterId(), "patient", nats.connect(), Duration.ofSeconds(2));
         Received received = subscribe(session, "orders", options());
         publish(session, "orders", "1");
         received.awaitTexts("1");
@@ -127,12 +141,9 @@ class ExternalNatsIT {
         nats.start();
         single.awaitReady();
 
-        await().atMost(Duration.ofSeconds(10))
-                .until(() -> session.getNatsConnection().getStatus() == Connection.Status.CONNECTED);
+        await().until(() -> session.getNatsConnection().getStatus() == Connection.Status.CONNECTED);
         publish(session, "orders", "2");
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(
-                        () -> assertThat(received.texts()).startsWith("1").endsWith("2"));
+        await().untilAsserted(() -> assertThat(received.texts()).startsWith("1").endsWith("2"));
     }
 
     @Test

@@ -53,7 +53,7 @@ class FailoverConformanceIT extends ConformanceTestBase {
             }
             await().until(() -> pending(nodes.nodes().get(0), "c") == 6); // acks of the last 50 ms die with all nodes
             nodes.nodes().forEach(TestNode::stopAbruptly);
-            nodes.nodes().parallelStream().forEach(TestNode::start);
+            nodes.startAll();
             nodes.awaitReady();
             try (RawStanClient stan = open(nodes)) {
                 recovered(new RawSession(stan, "s"), plain, member);

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,8 +43,9 @@ class FailoverIT {
     void shouldDeliverEveryAcknowledgedMessageInOrderWhenTheLeaderDies(Through through) throws Exception {
         TestNode leader = cluster.awaitLeader();
         TestNode gateway = through.of(cluster);
-        StreamingConnection publisher =
-                clients.open("publisher", gateway, options -> options.pubAckWait(Duration.ofSeconds(10)));
+        // Publishes that die with their connection are settled by this timeout; no other publish may reach it.
+        Duration pubAckWait = through == Through.LEADER ? Duration.ofSeconds(10) : TIMEOUT;
+        StreamingConnection publisher = clients.open("publisher", gateway, options -> options.pubAckWait(pubAckWait));
         // The subscriber shares the fate of the gateway: with the leader's, it loses its connection too.
         StreamingConnection subscriber = clients.open("subscriber", gateway);
         Received received = new Received();
@@ -63,8 +65,7 @@ class FailoverIT {
                     .as("a follower's client must not notice")
                     .isEmpty();
         }
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(200))
+        await().pollInterval(Duration.ofMillis(200))
                 .untilAsserted(() -> assertThat(
                                 missing(outcome.acknowledged(), received).cardinality())
                         .isZero());
@@ -85,7 +86,7 @@ class FailoverIT {
         follower.stopAbruptly();
 
         ClusterTestBase.publish(session, "moving", "2", "3");
-        await().atMost(Duration.ofSeconds(20)).until(() -> received.texts().containsAll(List.of("1", "2", "3")));
+        await().until(() -> received.texts().containsAll(List.of("1", "2", "3")));
     }
 
     @Test
@@ -115,9 +116,7 @@ class FailoverIT {
                 leader.stopAbruptly();
             }
         }
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(50))
-                .until(() -> outcome.settledCount() == MESSAGES);
+        await().pollInterval(Duration.ofMillis(50)).until(() -> outcome.settledCount() == MESSAGES);
         return outcome;
     }
 

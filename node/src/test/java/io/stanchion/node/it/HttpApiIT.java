@@ -8,14 +8,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.streaming.StreamingConnection;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What an operator can do over HTTP at a cluster with real clients, whichever node is asked. */
 class HttpApiIT extends ClusterTestBase {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
 
     /** A durable with a window of two that acknowledges nothing, and four messages for it. */
     private void stall(String channel, Through through) throws Exception {
@@ -44,7 +42,7 @@ class HttpApiIT extends ClusterTestBase {
         String channel = "seen-" + through;
         stall(channel, through);
         TestNode asked = through.of(cluster());
-        await().atMost(LIMIT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             JsonNode consumer = asked.page("/api/durables?explained=true&channel=" + channel)
                     .at("/consumers/0");
             assertThat(consumer.path("lag").asInt()).isEqualTo(4);
@@ -108,11 +106,10 @@ class HttpApiIT extends ClusterTestBase {
                 .startsWith("say in one way where the durable continues");
         assertThat(done(asked.post("/api/move-durable", "{" + named + ", \"to_sequence\": 4}")))
                 .endsWith("to message 4; it gets 1 stored message from there on");
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(asked.page("/api/durables?channel=" + channel)
-                                .at("/consumers/0/lag")
-                                .asInt())
-                        .isEqualTo(1));
+        await().untilAsserted(() -> assertThat(asked.page("/api/durables?channel=" + channel)
+                        .at("/consumers/0/lag")
+                        .asInt())
+                .isEqualTo(1));
     }
 
     @ParameterizedTest
@@ -136,7 +133,7 @@ class HttpApiIT extends ClusterTestBase {
     void shouldTellHowEachNodeIsAndWhichCannotBeReached() {
         TestNode leader = cluster().awaitLeader();
         TestNode follower = cluster().awaitFollower();
-        await().atMost(LIMIT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             JsonNode seen = follower.page("/api/cluster");
             assertThat(seen.path("leader").asText()).isEqualTo(leader.id());
             assertThat(seen.path("nodes")).hasSize(3).allSatisfy(node -> {
@@ -147,13 +144,12 @@ class HttpApiIT extends ClusterTestBase {
         });
         follower.stopAbruptly();
         try {
-            await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(leader.page("/api/cluster").path("nodes"))
-                            .anySatisfy(node -> {
-                                assertThat(node.path("node_id").asText()).isEqualTo(follower.id());
-                                assertThat(node.path("reached").asBoolean()).isFalse();
-                                assertThat(node.path("state").asText()).startsWith("cannot be reached");
-                            }));
+            await().untilAsserted(() -> assertThat(leader.page("/api/cluster").path("nodes"))
+                    .anySatisfy(node -> {
+                        assertThat(node.path("node_id").asText()).isEqualTo(follower.id());
+                        assertThat(node.path("reached").asBoolean()).isFalse();
+                        assertThat(node.path("state").asText()).startsWith("cannot be reached");
+                    }));
         } finally {
             follower.start();
         }

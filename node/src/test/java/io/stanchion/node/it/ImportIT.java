@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.streaming.Message;
@@ -11,7 +12,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -58,10 +58,8 @@ class ImportIT {
 
     private static Received resume(StreamingConnection session, String queue, String durable) throws Exception {
         Received received = new Received();
-        SubscriptionOptions options = new SubscriptionOptions.Builder()
-                .durableName(durable)
-                .manualAcks()
-                .build();
+        SubscriptionOptions options =
+                options().durableName(durable).manualAcks().build();
         if (queue.isEmpty()) {
             session.subscribe("orders", received, options);
         } else {
@@ -77,7 +75,6 @@ class ImportIT {
                 StanClients clients = new StanClients(cluster)) {
             // The port for operators of a single node opens in the background.
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(command(cluster, STORE))
                             .as(out.toString())
                             .isZero());

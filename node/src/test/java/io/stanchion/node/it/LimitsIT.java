@@ -1,16 +1,16 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.streaming.Message;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
-import io.nats.streaming.SubscriptionOptions;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Limits over the wire, on a node that is alone and in a cluster. */
 class LimitsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
 
     /** Channels are named for what is limited. */
     private static final List<String> SETTINGS = List.of("""
@@ -88,9 +87,9 @@ class LimitsIT {
                     (error == null ? acked : refused).incrementAndGet();
                 });
             }
-            await().atMost(LIMIT).until(() -> acked.get() + refused.get() == 200);
+            await().until(() -> acked.get() + refused.get() == 200);
             assertThat(acked).hasValue(100);
-            refuse(() -> session.subscribe("tenth", message -> {}), "too many channels");
+            refuse(() -> session.subscribe("tenth", message -> {}, options().build()), "too many channels");
 
             TestNode restarted = cluster.awaitLeader();
             restarted.stopAbruptly();
@@ -98,7 +97,9 @@ class LimitsIT {
             StreamingConnection again = clients.open("bob", restarted);
             refuse(() -> publish(again, "foo", "1"), "rejecting channel \"foo\"");
             refuse(() -> publish(again, "tenth", "1"), "too many channels");
-            refuse(() -> again.subscribe("crowded", message -> {}), "too many subscriptions per channel");
+            refuse(
+                    () -> again.subscribe("crowded", message -> {}, options().build()),
+                    "too many subscriptions per channel");
             Received received = new Received();
             again.subscribe("Foo", received, options().deliverAllAvailable().build());
             received.awaitCount(51);
@@ -106,14 +107,16 @@ class LimitsIT {
     }
 
     private static void subscribeInAllWays(StreamingConnection session) throws Exception {
-        session.subscribe("crowded", message -> {});
+        session.subscribe("crowded", message -> {}, options().build());
         Subscription durable = session.subscribe(
                 "crowded", message -> {}, options().durableName("d").build());
         session.subscribe("crowded", "g", message -> {}, options().build());
         session.subscribe(
                 "crowded", "g", message -> {}, options().durableName("d").build());
         durable.close();
-        refuse(() -> session.subscribe("crowded", message -> {}), "too many subscriptions per channel");
+        refuse(
+                () -> session.subscribe("crowded", message -> {}, options().build()),
+                "too many subscriptions per channel");
         session.subscribe("crowded", message -> {}, options().durableName("d").build());
     }
 
@@ -135,8 +138,9 @@ class LimitsIT {
             session.subscribe("brief.online", online, options().build());
             publish(session, "brief.online", "1");
 
-            awaitGone(session, "brief.alone");
-            awaitGone(session, "brief.durable");
+            awaitGone(cluster, "brief.alone");
+            awaitGone(cluster, "brief.durable");
+            assertThat(sequenceOfNext(session, "brief.alone")).isEqualTo(1);
             // These have been idle for as long.
             assertThat(sequenceOfNext(session, "brief.online")).isEqualTo(2);
             assertThat(sequenceOfNext(session, "brief.kept")).isEqualTo(2);
@@ -157,41 +161,30 @@ class LimitsIT {
             publish(session, "brief.again", "old 1", "old 2", "old 3");
             TestNode away = cluster.awaitFollower();
             away.stopAbruptly();
-            awaitGone(session, "brief.again");
+            awaitGone(cluster, "brief.again");
             Received kept = new Received();
             session.subscribe("brief.again", kept, options().build());
             publish(session, "brief.again", "new 1", "new 2");
             cluster.restart(away);
-            makeLeader(cluster, away);
+            cluster.transfer(away);
 
             Received received = new Received();
             StreamingConnection through = clients.open("bob", away);
             through.subscribe(
                     "brief.again", received, options().deliverAllAvailable().build());
-            received.awaitTexts("probe", "new 1", "new 2");
+            received.awaitTexts("new 1", "new 2");
             publish(through, "brief.again", "new 3");
-            received.awaitTexts("probe", "new 1", "new 2", "new 3");
-            assertThat(received.sequences()).containsExactly(1L, 2L, 3L, 4L);
+            received.awaitTexts("new 1", "new 2", "new 3");
+            assertThat(received.sequences()).containsExactly(1L, 2L, 3L);
         }
     }
 
-    /** By taking the others' turn until it leads; each comes back before the next goes. */
-    private static void makeLeader(TestCluster cluster, TestNode wanted) {
-        for (int tries = 0; !wanted.isLeader(); tries++) {
-            assertThat(tries).isLessThan(20);
-            TestNode stopped = cluster.stopLeader();
-            cluster.awaitLeader();
-            cluster.restart(stopped);
-        }
-    }
-
-    private static void awaitGone(StreamingConnection session, String channel) {
-        // Looking must not keep it alive: a subscriber that asks for all there is is one, so wait first.
-        await().atMost(LIMIT)
-                .pollDelay(Duration.ofMillis(1_500))
-                .pollInterval(Duration.ofMillis(1_500))
-                .untilAsserted(
-                        () -> assertThat(sequenceOfNext(session, channel)).isEqualTo(1));
+    /** Asks monitoring, because a client would keep the channel alive. */
+    private static void awaitGone(TestCluster cluster, String channel) {
+        await().untilAsserted(() -> assertThat(
+                        cluster.awaitLeader().page("/streaming/channelsz").path("names"))
+                .map(JsonNode::asText)
+                .doesNotContain(channel));
     }
 
     private static long sequenceOfNext(StreamingConnection session, String channel) throws Exception {
@@ -212,9 +205,5 @@ class LimitsIT {
         for (String text : texts) {
             session.publish(channel, text.getBytes(UTF_8));
         }
-    }
-
-    private static SubscriptionOptions.Builder options() {
-        return new SubscriptionOptions.Builder();
     }
 }

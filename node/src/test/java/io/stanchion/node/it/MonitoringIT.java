@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
 import io.stanchion.node.Documents;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -17,7 +16,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class MonitoringIT extends ClusterTestBase {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Pattern METRIC = Pattern.compile("\\bstanchion_[a-z_]+\\b");
 
     /** What differs from node to node. */
@@ -32,8 +30,7 @@ class MonitoringIT extends ClusterTestBase {
     private void assertTheSameOnAllNodes(String path) {
         JsonNode expected = truth(cluster().awaitLeader(), path);
         for (TestNode node : cluster().nodes()) {
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(truth(node, path)).isEqualTo(expected));
+            await().untilAsserted(() -> assertThat(truth(node, path)).isEqualTo(expected));
         }
     }
 
@@ -53,7 +50,7 @@ class MonitoringIT extends ClusterTestBase {
         subscribe(alice, "bills", options());
 
         TestNode leader = cluster().awaitLeader();
-        JsonNode orders = await().atMost(PATIENCE) // the log learns of deliveries a little later than the client
+        JsonNode orders = await() // the log learns of deliveries a little later than the client
                 .until(
                         () -> leader.page("/streaming/channelsz?channel=orders&subs=1"),
                         page -> page.at("/subscriptions/0/pending_count").asInt() == 2);
@@ -121,17 +118,16 @@ class MonitoringIT extends ClusterTestBase {
         String consumer = "{" + channel + ",consumer=\"archive\",client_id=\"worker\"} ";
         TestNode leader = cluster().awaitLeader();
 
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(leader.metrics())
-                        .contains(
-                                "stanchion_channel_last_sequence{" + channel + "} 3",
-                                "stanchion_consumer_lag_messages" + consumer + "3",
-                                "stanchion_consumer_unacknowledged_messages" + consumer + "2",
-                                "stanchion_consumer_max_in_flight" + consumer + "2",
-                                "stanchion_consumer_members" + consumer + "1",
-                                "stanchion_metrics_left_out{of=\"consumers\"} 0")
-                        .anyMatch(line ->
-                                line.startsWith("stanchion_consumer_lag_seconds" + consumer) && !line.endsWith(" 0")));
+        await().untilAsserted(() -> assertThat(leader.metrics())
+                .contains(
+                        "stanchion_channel_last_sequence{" + channel + "} 3",
+                        "stanchion_consumer_lag_messages" + consumer + "3",
+                        "stanchion_consumer_unacknowledged_messages" + consumer + "2",
+                        "stanchion_consumer_max_in_flight" + consumer + "2",
+                        "stanchion_consumer_members" + consumer + "1",
+                        "stanchion_metrics_left_out{of=\"consumers\"} 0")
+                .anyMatch(
+                        line -> line.startsWith("stanchion_consumer_lag_seconds" + consumer) && !line.endsWith(" 0")));
         assertThat(cluster().awaitFollower().metrics())
                 .as("a sum over all nodes must not count anything twice")
                 .noneMatch(line -> line.startsWith("stanchion_consumer_") || line.startsWith("stanchion_channel_"))

@@ -1,22 +1,21 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.Message;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NodeRequestsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static String ask(Connection nats, TestCluster cluster, String what, String nodeId)
             throws InterruptedException {
         Message answer =
-                nats.request("_STAN.raft." + cluster.clusterId() + ".node." + what, nodeId.getBytes(UTF_8), PATIENCE);
+                nats.request("_STAN.raft." + cluster.clusterId() + ".node." + what, nodeId.getBytes(UTF_8), TIMEOUT);
         return answer == null ? "nothing" : new String(answer.getData(), UTF_8);
     }
 
@@ -36,7 +35,7 @@ class NodeRequestsIT {
                     .startsWith("-ERR removing node \"x\": node x is not a member; the members are ");
             assertThat(ask(nats, cluster, "add", follower.id())).isEqualTo("+OK");
             assertThat(ask(nats, cluster, "remove", follower.id())).isEqualTo("+OK");
-            await().atMost(PATIENCE).until(follower::isRemoved);
+            await().until(follower::isRemoved);
         }
     }
 
@@ -49,7 +48,7 @@ class NodeRequestsIT {
 
             assertThat(ask(nats, cluster, "remove", leader.id())).isEqualTo("+OK");
 
-            await().atMost(PATIENCE).until(leader::isRemoved);
+            await().until(leader::isRemoved);
             assertThat(leader.isLeader()).isFalse();
         }
     }

@@ -6,14 +6,12 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.streaming.StreamingConnection;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An operator's commands at a cluster with real clients, whichever node is asked. */
 class OperatorIT extends ClusterTestBase {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
 
     /** A durable with a window of two that acknowledges nothing, and four messages for it. */
     private void stall(String channel, Through through) throws Exception {
@@ -32,10 +30,9 @@ class OperatorIT extends ClusterTestBase {
         String channel = "lag-" + through;
         stall(channel, through);
         TestNode asked = through.of(cluster());
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(
-                                Shell.run(asked, "durables", channel).out())
-                        .containsPattern(channel + " +archive +4 .* 2/2 .* 0 +" + channel + "-worker@" + asked.id()));
+        await().untilAsserted(() -> assertThat(
+                        Shell.run(asked, "durables", channel).out())
+                .containsPattern(channel + " +archive +4 .* 2/2 .* 0 +" + channel + "-worker@" + asked.id()));
 
         JsonNode json = new ObjectMapper()
                 .readTree(Shell.run(asked, "durables", channel, "--json").out());
@@ -50,13 +47,12 @@ class OperatorIT extends ClusterTestBase {
     void shouldExplainWhyAConsumerGetsNothing(Through through) throws Exception {
         String channel = "explained-" + through;
         stall(channel, through);
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(Shell.run(through.of(cluster()), "explain", channel, "archive")
-                                .out()
-                                .replaceAll("\\s+", " "))
-                        .contains("Durable archive of client " + channel + "-worker is 4 messages behind")
-                        .contains(channel + "-worker holds 2 of 2 messages and has acknowledged none for")
-                        .contains("It has acknowledged nothing since it subscribed."));
+        await().untilAsserted(() -> assertThat(Shell.run(through.of(cluster()), "explain", channel, "archive")
+                        .out()
+                        .replaceAll("\\s+", " "))
+                .contains("Durable archive of client " + channel + "-worker is 4 messages behind")
+                .contains(channel + "-worker holds 2 of 2 messages and has acknowledged none for")
+                .contains("It has acknowledged nothing since it subscribed."));
     }
 
     @Test
@@ -121,13 +117,11 @@ class OperatorIT extends ClusterTestBase {
         assertThat(Shell.run(asked, "delete-durable", channel, "archive").err()).contains("--force");
         assertThat(words(Shell.run(asked, "disconnect", channel + "-worker")))
                 .startsWith("disconnected client " + channel + "-worker, which had 1 subscription");
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(words(Shell.run(asked, "explain", channel, "archive")))
-                        .contains("is offline: no client uses it"));
+        await().untilAsserted(() -> assertThat(words(Shell.run(asked, "explain", channel, "archive")))
+                .contains("is offline: no client uses it"));
 
         publish(open(channel + "-publisher", through), channel, "5", "6");
-        await().atMost(LIMIT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(Shell.run(asked, "durables", channel).out())
                                 .as("nobody is online")
                                 .containsPattern(channel + " +archive +6 "));
@@ -181,7 +175,7 @@ class OperatorIT extends ClusterTestBase {
                 .startsWith("set limits of channel " + channel + ": max_msgs is 3 instead of ")
                 .endsWith("max_age is 168h instead of unlimited; deleted 2 messages beyond the limits");
         for (TestNode node : cluster().nodes()) {
-            await().atMost(LIMIT).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 JsonNode page = node.page("/streaming/channelsz?channel=" + channel);
                 assertThat(page.path("first_seq").asInt()).isEqualTo(3);
                 assertThat(page.at("/limits/max_msgs").asInt()).isEqualTo(3);

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.AuthenticationException;
@@ -51,7 +52,7 @@ class OperatorModeIT {
                                 .natsConn(connection)
                                 .build())) {
             Received received = new Received();
-            session.subscribe("channel", received);
+            session.subscribe("channel", received, options().build());
             session.publish("channel", "hello".getBytes(StandardCharsets.UTF_8));
             received.awaitTexts("hello");
         }

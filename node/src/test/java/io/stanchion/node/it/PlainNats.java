@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -66,6 +68,7 @@ final class PlainNats implements AutoCloseable {
     Connection connect() throws IOException, InterruptedException {
         Connection connection = Nats.connect(new Options.Builder()
                 .server(url())
+                .connectionTimeout(TIMEOUT)
                 .maxReconnects(-1)
                 .reconnectWait(Duration.ofMillis(100))
                 .build());
@@ -80,13 +83,18 @@ final class PlainNats implements AutoCloseable {
 
     StreamingConnection open(String clusterId, String clientId, Connection through)
             throws IOException, InterruptedException {
+        return open(clusterId, clientId, through, TIMEOUT);
+    }
+
+    StreamingConnection open(String clusterId, String clientId, Connection through, Duration pubAckWait)
+            throws IOException, InterruptedException {
         StreamingConnection session = NatsStreaming.connect(
                 clusterId,
                 clientId,
                 new io.nats.streaming.Options.Builder()
                         .natsConn(through)
                         .connectWait(Duration.ofSeconds(10))
-                        .pubAckWait(Duration.ofSeconds(2))
+                        .pubAckWait(pubAckWait)
                         .build());
         sessions.add(session);
         return session;

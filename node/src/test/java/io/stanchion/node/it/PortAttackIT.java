@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.streaming.StreamingConnection;
 import io.netty.util.internal.PlatformDependent;
+import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,7 +14,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +30,6 @@ import org.apache.logging.log4j.core.appender.AbstractAppender;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.Property;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 /**
  * Somebody who reaches the two ports for nodes, and has no key, opens thousands of connections and sends what could hurt. Clients must notice
@@ -41,12 +41,10 @@ class PortAttackIT {
     private static final int PUBLISHES = 50;
     private static final int LINES_MAX = 100;
     private static final long MEMORY_BYTES_MAX = 64 << 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The nodes are at 127.0.0.1, and each address has a limit of its own. */
     private static final InetSocketAddress ELSEWHERE = new InetSocketAddress("127.0.0.2", 0);
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
     private final List<Socket> opened = new ArrayList<>();
     private final Lines lines = new Lines();
 
@@ -70,8 +68,19 @@ class PortAttackIT {
         }
     }
 
-    @Test
-    void shouldServeClientsWhileStrangersAttackThePortsForNodes() throws Exception {
+    @SeededTest
+    void shouldServeClientsWhileStrangersAttackThePortsForNodes(long seed) throws Exception {
+        serveUnderAttack(seed);
+    }
+
+    @Soak
+    @SeededTest
+    void shouldAllocateLittleMemoryForTheAttackers(long seed) throws Exception {
+        assertThat(serveUnderAttack(seed)).isLessThan(MEMORY_BYTES_MAX);
+    }
+
+    /** Returns by how many bytes the direct memory of this JVM grew during the attack. */
+    private long serveUnderAttack(long seed) throws Exception {
         try (TestCluster cluster = TestCluster.start(3, List.of(), List.of(SECRET));
                 StanClients clients = new StanClients(cluster)) {
             TestNode target = cluster.awaitLeader();
@@ -81,18 +90,17 @@ class PortAttackIT {
             int threads = Thread.activeCount();
             long memoryBytes = PlatformDependent.usedDirectMemory();
 
-            attack(target.peerPort());
-            attack(target.peerPort() + 1);
+            attack(target.peerPort(), seed);
+            attack(target.peerPort() + 1, seed);
             publish(session);
             cluster.awaitReady();
-            assertThat(PlatformDependent.usedDirectMemory() - memoryBytes)
-                    .as("bytes for buffers; repeat with -Dseed=" + seed)
-                    .isLessThan(MEMORY_BYTES_MAX);
+            long growthBytes = PlatformDependent.usedDirectMemory() - memoryBytes;
 
             hangUp();
-            await().atMost(PATIENCE).until(() -> Thread.activeCount() <= threads + 20);
+            await().until(() -> Thread.activeCount() <= threads + 20);
             publish(session);
             assertThat(lines.written).hasSizeLessThan(LINES_MAX);
+            return growthBytes;
         }
     }
 
@@ -119,8 +127,8 @@ class PortAttackIT {
     }
 
     /** The node closes most of these connections at once. */
-    private void attack(int port) throws GeneralSecurityException {
-        List<byte[]> openings = openings();
+    private void attack(int port, long seed) throws GeneralSecurityException {
+        List<byte[]> openings = openings(seed);
         for (int i = 0; i < CONNECTIONS; i++) {
             Socket socket = new Socket();
             opened.add(socket);
@@ -134,7 +142,7 @@ class PortAttackIT {
         }
     }
 
-    private List<byte[]> openings() throws GeneralSecurityException {
+    private List<byte[]> openings(long seed) throws GeneralSecurityException {
         byte[] garbage = new byte[10_000];
         new Random(seed).nextBytes(garbage);
         byte[] hello = clientHello();

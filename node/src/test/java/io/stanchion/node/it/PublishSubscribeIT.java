@@ -33,7 +33,7 @@ class PublishSubscribeIT extends ClusterTestBase {
             });
         }
 
-        await().atMost(Duration.ofSeconds(20)).until(() -> acknowledged.size() == 2000 && received.count() == 2000);
+        await().until(() -> acknowledged.size() == 2000 && received.count() == 2000);
         assertThat(problems).isEmpty();
         assertThat(received.texts())
                 .isEqualTo(IntStream.range(0, 2000).mapToObj(i -> "m" + i).toList());

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,7 +27,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A node whose data is taken out of use gets it back from the others, and clients do not notice. */
 class QuarantineIT {
     private static final int MESSAGES = 20_000;
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private TestCluster cluster;
     private StanClients clients;
@@ -67,12 +67,11 @@ class QuarantineIT {
                 doubted.quarantine("the test says so");
             }
         }
-        assertThat(settled.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(settled.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(failed.cardinality()).isZero();
 
-        await().atMost(LIMIT).until(() -> doubted.quarantined().contains("the test says so") && doubted.isReady());
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(doubted.storedMessages()).isEqualTo(MESSAGES));
+        await().until(() -> doubted.quarantined().contains("the test says so") && doubted.isReady());
+        await().untilAsserted(() -> assertThat(doubted.storedMessages()).isEqualTo(MESSAGES));
         assertThat(doubted.data()).isDirectoryContaining("glob:**/quarantined-*");
         assertThat(doubted.data().resolve("quarantine")).doesNotExist();
         cluster.awaitReady();
@@ -100,14 +99,13 @@ class QuarantineIT {
         spoilt.stopAbruptly();
         truncateATable(spoilt.data().resolve("db"));
         spoilt.start();
-        await().atMost(LIMIT).until(spoilt::isReady);
+        await().until(spoilt::isReady);
         done.set(true);
-        load.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        load.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(spoilt.quarantined()).hasSize(1);
         assertThat(spoilt.data()).isDirectoryContaining("glob:**/quarantined-*");
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(spoilt.storedMessages()).isEqualTo(stored.get()));
+        await().untilAsserted(() -> assertThat(spoilt.storedMessages()).isEqualTo(stored.get()));
     }
 
     private static void publish(StreamingConnection publisher) {
@@ -139,13 +137,13 @@ class QuarantineIT {
         down.stopAbruptly();
         StreamingConnection publisher = clients.open("publisher", doubted);
         doubted.quarantine("the test says so");
-        await().atMost(LIMIT).until(() -> !doubted.isLeader());
+        await().until(() -> !doubted.isLeader());
         assertThat(doubted.health()).contains("can't be trusted: the test says so");
         publisher.publish("orders", new byte[1]);
         assertThat(doubted.quarantined()).isEmpty();
 
         down.start();
-        await().atMost(LIMIT).until(() -> !doubted.quarantined().isEmpty() && doubted.isReady());
+        await().until(() -> !doubted.quarantined().isEmpty() && doubted.isReady());
         cluster.awaitReady();
     }
 }

@@ -97,13 +97,11 @@ class QueueGroupConformanceIT extends ConformanceTestBase {
 
         List<MsgProto> dealt = new ArrayList<>();
         if (way == Way.LEADER_LOST) { // a new leader may not know yet that somebody had them: then the windows count
-            for (int i = 0; dealt.size() < 4; i++) {
-                RawSubscription member = i % 2 == 0 ? one : two;
-                MsgProto next = member.poll(Duration.ofMillis(100));
-                if (next != null) {
-                    dealt.add(next);
-                    member.ack(next.getSequence());
-                }
+            while (dealt.size() < 4) {
+                RawSubscription member = RawSubscription.awaitAny(one, two);
+                MsgProto next = member.take();
+                dealt.add(next);
+                member.ack(next.getSequence());
             }
         } else {
             dealt.addAll(one.take(2));
@@ -134,11 +132,7 @@ class QueueGroupConformanceIT extends ConformanceTestBase {
             eager.awaitRedelivered("2", "3");
         }
         eager.ack(2);
-        MsgProto next = eager.take();
-        assertThat(next.getData().toStringUtf8()).isEqualTo("4");
-        if (way != Way.LEADER_LOST) { // a leader that was lost may have given it
-            assertThat(next.getRedelivered()).isFalse();
-        }
+        eager.awaitNewAfter(way, "4");
         session.publish(channel, "5");
         stalled.ack(1);
         stalled.awaitNew("5");
@@ -158,11 +152,19 @@ class QueueGroupConformanceIT extends ConformanceTestBase {
                 session.subscribe(channel, options -> member(options).setAckWaitInSecs(millis(1000)));
         second.awaitRedelivered("1");
         first.ack(1);
+        awaitRecorded(way, channel, 1, 0);
+        first.drain();
+        second.drain();
         world().disturb(way);
+
         session.publish(channel, "2", "3");
-        assertThat(RawSubscription.texts(List.of(first.take(), second.take()))).containsExactlyInAnyOrder("2", "3");
+        assertThat(first.take().getSequence())
+                .as("the window of the first holder is free")
+                .isIn(2L, 3L);
+        assertThat(second.take().getSequence()).isIn(2L, 3L);
+        awaitRecorded(way, channel, 3, 2);
         first.ack(2, 3); // wherever they are
-        assertThat(second.poll(Duration.ofMillis(1300))).isNull();
+        awaitRecorded(way, channel, 3, 0);
     }
 
     @ParameterizedTest
@@ -173,22 +175,18 @@ class QueueGroupConformanceIT extends ConformanceTestBase {
         RawSession session = session(way);
         RawSubscription hasty =
                 session.subscribe(channel, options -> member(options).setAckWaitInSecs(millis(400)));
-        RawSubscription patient =
-                session.subscribe(channel, options -> member(options).setAckWaitInSecs(millis(5000)));
+        RawSubscription patient = session.subscribe(channel, QueueGroupConformanceIT::member);
         world().disturb(way);
         long published = System.nanoTime();
         session.publish(channel, "1", "2");
         long hastys = hasty.take().getSequence();
-        long patients = patient.take().getSequence();
 
         // Whoever gets them: the first to come again is the one that the hasty member had.
-        long again = -1;
-        while (again < 0) {
-            MsgProto next = hasty.poll(Duration.ofMillis(10));
-            next = next == null ? patient.poll(Duration.ofMillis(10)) : next;
-            again = next == null ? -1 : next.getSequence();
-        }
-        assertThat(again).isEqualTo(hastys).isNotEqualTo(patients);
+        MsgProto again;
+        do {
+            again = RawSubscription.awaitAny(patient, hasty).take();
+        } while (!again.getRedelivered());
+        assertThat(again.getSequence()).isEqualTo(hastys);
         assertThat(Duration.ofNanos(System.nanoTime() - published)).isGreaterThan(Duration.ofMillis(300));
     }
 

@@ -9,7 +9,6 @@ import io.nats.streaming.Message;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -26,7 +25,9 @@ class QueueGroupIT extends ClusterTestBase {
         List<Received> members = new ArrayList<>();
         for (TestNode node : cluster().nodes()) {
             Received member = new Received();
-            clients().open("spread-" + through + "-" + node.id(), node).subscribe(channel, "workers", member);
+            clients()
+                    .open("spread-" + through + "-" + node.id(), node)
+                    .subscribe(channel, "workers", member, options().build());
             members.add(member);
         }
         StreamingConnection publisher = open("spread-publisher-" + through, through);
@@ -34,8 +35,7 @@ class QueueGroupIT extends ClusterTestBase {
             publisher.publish(channel, ("m" + i).getBytes(UTF_8), (guid, problem) -> {});
         }
 
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> members.stream().mapToInt(Received::count).sum() == MESSAGES);
+        await().until(() -> members.stream().mapToInt(Received::count).sum() == MESSAGES);
         assertThat(members.stream()
                         .flatMap(member -> member.sequences().stream())
                         .sorted())
@@ -53,9 +53,10 @@ class QueueGroupIT extends ClusterTestBase {
                 channel,
                 "g",
                 before,
-                options().durableName("d").deliverAllAvailable().build());
+                options().durableName("d").deliverAllAvailable().manualAcks().build());
         publish(first, channel, "1", "2");
         before.awaitTexts("1", "2");
+        before.ackAll();
         member.close();
         publish(first, channel, "3");
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.peer.PeerTls;
@@ -18,7 +19,6 @@ import javax.net.ssl.X509TrustManager;
 
 /** Somebody who knows the protocol of the Raft port, and does not belong to the cluster. */
 final class RaftStranger {
-    private static final int PATIENCE_MILLIS = 20_000;
 
     /** Length, the kind of a ping, and the number of the call. A node of the cluster would get an answer to it. */
     private static final byte[] PING = {0, 0, 0, 9, 5, 0, 0, 0, 0, 0, 0, 0, 1};
@@ -34,7 +34,7 @@ final class RaftStranger {
 
     private static boolean isAnswered(SocketFactory sockets, int port) {
         try (Socket socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(PING);
             return socket.getInputStream().read() >= 0;
         } catch (IOException e) {

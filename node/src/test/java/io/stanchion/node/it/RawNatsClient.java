@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.ByteString;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * answered there. Writes come from the test thread and, for answers, from the reader, hence one write call per line.
  */
 final class RawNatsClient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Socket socket;
     private final OutputStream out;
@@ -125,7 +125,7 @@ final class RawNatsClient implements AutoCloseable {
 
     static <T> T take(BlockingQueue<T> queue, String what) {
         try {
-            T taken = queue.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            T taken = queue.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (taken == null) {
                 throw new AssertionError("waited in vain for " + what);
             }

@@ -25,6 +25,14 @@ record RawSession(RawStanClient stan, String clientId) {
         return new RawSubscription(this, channel, inbox, response.getAckInbox(), deliveries);
     }
 
+    /** Sends a marker message through the log and the leader. It arrives behind all that the leader had to send to this connection. */
+    void awaitMarker() throws IOException {
+        RawSubscription marker = subscribe("marker", options -> options);
+        publish("marker", "marker");
+        marker.take();
+        marker.unsubscribe();
+    }
+
     /** The error; the subscription must be refused. */
     String refusedSubscribe(String channel, UnaryOperator<SubscriptionRequest.Builder> options) throws IOException {
         SubscriptionResponse response = request(channel, stan.newInbox(), options);

@@ -98,7 +98,7 @@ final class RawStanClient implements AutoCloseable {
                 .setSubject(channel)
                 .setInbox(inbox)
                 .setMaxInFlight(1024)
-                .setAckWaitInSecs(30);
+                .setAckWaitInSecs(3600); // so that no test passes because an ack wait has expired
     }
 
     SubscriptionResponse unsubscribe(UnsubscribeRequest request) throws IOException {

@@ -1,24 +1,21 @@
 package io.stanchion.node.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.node.it.RawNatsClient.RawMessage;
 import io.stanchion.proto.stan.MsgProto;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** A subscription spoken by hand: nothing is acknowledged unless the test says so. */
 record RawSubscription(
         RawSession session, String channel, String inbox, String ackInbox, BlockingQueue<RawMessage> deliveries) {
-
-    /** How long nothing must come before we believe that nothing will. */
-    private static final Duration SILENCE = Duration.ofMillis(250);
 
     MsgProto take() throws InvalidProtocolBufferException {
         return RawStanClient.take(deliveries);
@@ -49,19 +46,47 @@ record RawSubscription(
         assertThat(taken).allMatch(MsgProto::getRedelivered);
     }
 
-    void expectSilence() throws InvalidProtocolBufferException {
-        assertThat(poll(SILENCE)).isNull();
+    /** As {@link #awaitNew}, but a new leader may flag the message: its predecessor could have delivered it. */
+    void awaitNewAfter(Way way, String text) throws InvalidProtocolBufferException {
+        if (way == Way.LEADER_LOST) {
+            assertThat(texts(take(1))).containsExactly(text);
+        } else {
+            awaitNew(text);
+        }
     }
 
-    @Nullable
-    MsgProto poll(Duration patience) throws InvalidProtocolBufferException {
-        try {
-            RawMessage next = deliveries.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
-            return next == null ? null : MsgProto.parseFrom(next.payload());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        }
+    /** Drops redeliveries up to that sequence until another message is next. An ack wait can expire while the ack is in flight. */
+    void skipRedeliveriesUpTo(long sequence) {
+        await().until(() -> {
+            while (!deliveries.isEmpty()) {
+                MsgProto next = MsgProto.parseFrom(deliveries.element().payload());
+                if (!next.getRedelivered() || next.getSequence() > sequence) {
+                    return true;
+                }
+                deliveries.remove();
+            }
+            return false;
+        });
+    }
+
+    /** Takes all that the leader has sent so far. */
+    List<MsgProto> drain() throws IOException {
+        session.awaitMarker();
+        return take(deliveries.size());
+    }
+
+    void expectSilence() throws IOException {
+        assertThat(drain()).isEmpty();
+    }
+
+    /** Returns one of these that has a delivery waiting. */
+    static RawSubscription awaitAny(RawSubscription... members) {
+        return await().until(
+                        () -> Stream.of(members)
+                                .filter(member -> !member.deliveries.isEmpty())
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     void ack(long... sequences) throws IOException {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.streaming.Message;
 import io.nats.streaming.MessageHandler;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -12,7 +13,6 @@ import org.assertj.core.api.Assertions;
 
 /** A message handler that remembers. */
 final class Received implements MessageHandler {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
 
     private final ConcurrentLinkedQueue<Message> messages = new ConcurrentLinkedQueue<>();
 
@@ -35,28 +35,32 @@ final class Received implements MessageHandler {
         return messages.stream().map(Message::getSequence).toList();
     }
 
+    /** For subscriptions with manual acks. An automatic ack is sent after the handler, so it would race with a close by the test. */
+    void ackAll() throws IOException {
+        for (Message message : messages) {
+            message.ack();
+        }
+    }
+
     int count() {
         return messages.size();
     }
 
     /** Waits for exactly these texts in this order. */
     void awaitTexts(String... expected) {
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(10))
+        await().pollInterval(Duration.ofMillis(10))
                 .untilAsserted(() -> Assertions.assertThat(texts()).containsExactly(expected));
     }
 
     /** As {@link #awaitTexts}, but accepts redeliveries. A node that dies can lose an ack, and then the message is delivered again. */
     void awaitTextsOnceOrMore(String... expected) {
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(10))
+        await().pollInterval(Duration.ofMillis(10))
                 .untilAsserted(
                         () -> Assertions.assertThat(texts().stream().distinct()).containsExactly(expected));
     }
 
     void awaitCount(int expected) {
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(10))
+        await().pollInterval(Duration.ofMillis(10))
                 .untilAsserted(() -> Assertions.assertThat(count()).isGreaterThanOrEqualTo(expected));
     }
 }

@@ -5,15 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.proto.stan.Ack;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.StartPosition;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Sections 6.2 to 6.4, 6.6 and 6.7: windows, deadlines, flags and counts. */
+/**
+ * Windows, deadlines, flags and counts. An ack wait may expire at any point of these tests, so they assert order and lower bounds.
+ * {@code OneNodeTest} asserts the exact times, with a manual clock.
+ */
 class RedeliveryConformanceIT extends ConformanceTestBase {
-    /** Long enough for a slow machine to acknowledge in time. */
-    private static final int WAIT = millis(600);
+    private static final int WAIT_MILLIS = 300;
+
+    /** Messages are published first, so that they are delivered together and expire together. */
+    private static RawSubscription subscribe(RawSession session, String channel, int window) throws IOException {
+        return session.subscribe(
+                channel,
+                options -> options.setStartPosition(StartPosition.First)
+                        .setMaxInFlight(window)
+                        .setAckWaitInSecs(millis(WAIT_MILLIS)));
+    }
 
     @ParameterizedTest
     @EnumSource
@@ -21,20 +34,18 @@ class RedeliveryConformanceIT extends ConformanceTestBase {
     void shouldDeliverNoMoreThanTheWindowThoughItRedelivers(Way way) throws Exception {
         String channel = unused();
         RawSession session = session(way);
-        RawSubscription subscription =
-                session.subscribe(channel, options -> options.setMaxInFlight(2).setAckWaitInSecs(WAIT));
         session.publish(channel, "1", "2", "3", "4");
+        RawSubscription subscription = subscribe(session, channel, 2);
         subscription.awaitNew("1", "2");
-        subscription.expectSilence();
+        subscription.awaitRedelivered("1", "2");
+        awaitRecorded(way, channel, 2, 2);
         world().disturb(way);
-        subscription.awaitRedelivered("1", "2");
-        subscription.awaitRedelivered("1", "2");
+        assertThat(subscription.drain()).allMatch(again -> again.getRedelivered() && again.getSequence() <= 2);
+        assertThat(RawSubscription.sequences(subscription.take(4))).containsExactlyInAnyOrder(1L, 2L, 1L, 2L);
+
         subscription.ack(1);
-        MsgProto next = subscription.take();
-        while (next.getRedelivered()) {
-            next = subscription.take(); // 2 may have come once more before the ack
-        }
-        assertThat(next.getData().toStringUtf8()).isEqualTo("3");
+        subscription.skipRedeliveriesUpTo(2);
+        subscription.awaitNewAfter(way, "3");
     }
 
     /** In the reference the count begins again when the leader changes; ours is part of the state, and goes on. */
@@ -44,18 +55,18 @@ class RedeliveryConformanceIT extends ConformanceTestBase {
     void shouldCountTheRedeliveriesOfEachMessageForEachSubscription(Way way) throws Exception {
         String channel = unused();
         RawSession session = session(way);
-        RawSubscription subscription = session.subscribe(channel, options -> options.setAckWaitInSecs(WAIT));
+        RawSubscription subscription = subscribe(session, channel, 1024);
         session.publish(channel, "1");
         subscription.awaitNew("1");
         assertThat(subscription.take().getRedeliveryCount()).isEqualTo(1);
         world().disturb(way);
-        int next = subscription.take().getRedeliveryCount();
-        if (way == Way.LEADER_LOST) {
-            assertThat(next).as("the last report may lack one").isBetween(1, 2);
-        } else {
-            assertThat(next).isEqualTo(2);
+        int count = 1;
+        for (MsgProto again : subscription.drain()) {
+            int least = way == Way.LEADER_LOST ? 1 : count + 1; // the last report of a leader may be lost
+            assertThat(again.getRedeliveryCount()).isBetween(least, count + 1);
+            count = again.getRedeliveryCount();
         }
-        assertThat(subscription.take().getRedeliveryCount()).isEqualTo(next + 1);
+        assertThat(subscription.take(2)).map(MsgProto::getRedeliveryCount).containsExactly(count + 1, count + 2);
 
         RawSubscription another = session.subscribe(channel, options -> options.setStartPosition(StartPosition.First));
         another.awaitNew("1");
@@ -67,16 +78,22 @@ class RedeliveryConformanceIT extends ConformanceTestBase {
     void shouldRedeliverOncePerAckWait(Way way) throws Exception {
         String channel = unused();
         RawSession session = session(way);
-        RawSubscription subscription = session.subscribe(channel, options -> options.setAckWaitInSecs(WAIT));
-        long sent = System.nanoTime();
-        for (int i = 1; i <= 10; i++) {
-            session.publish(channel, "" + i);
-        }
-        subscription.take(10);
+        String[] texts = {"1", "2", "3", "4", "5", "6", "7", "8", "9", "10"};
+        session.publish(channel, texts);
+        long subscribed = System.nanoTime();
+        RawSubscription subscription = subscribe(session, channel, 1024);
+        subscription.awaitNew(texts);
         subscription.ack(1, 2, 3, 4, 6, 7, 8, 9);
-        subscription.awaitRedelivered("5", "10");
-        subscription.awaitRedelivered("5", "10");
-        assertThat(Duration.ofNanos(System.nanoTime() - sent)).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(4));
+        awaitRecorded(way, channel, 10, 2);
+        subscription.drain();
+
+        List<MsgProto> again = subscription.take(4);
+        assertThat(again).allMatch(MsgProto::getRedelivered);
+        assertThat(RawSubscription.sequences(again)).isIn(List.of(5L, 10L, 5L, 10L), List.of(10L, 5L, 10L, 5L));
+        long waitedMillis = (long) WAIT_MILLIS * again.get(3).getRedeliveryCount();
+        assertThat(Duration.ofNanos(System.nanoTime() - subscribed))
+                .as("the log clock runs at most a tenth fast")
+                .isGreaterThan(Duration.ofMillis(waitedMillis * 9 / 10));
         subscription.ack(5, 10);
     }
 
@@ -86,8 +103,7 @@ class RedeliveryConformanceIT extends ConformanceTestBase {
     void shouldPassOverAcksThatMeanNothing(Way way) throws Exception {
         String channel = unused();
         RawSession session = session(way);
-        RawSubscription subscription =
-                session.subscribe(channel, options -> options.setMaxInFlight(1).setAckWaitInSecs(WAIT));
+        RawSubscription subscription = subscribe(session, channel, 1);
         session.publish(channel, "1", "2");
         subscription.awaitNew("1");
         subscription.ack(0, 2, 3, -1, Long.MIN_VALUE); // none of them was sent
@@ -98,10 +114,18 @@ class RedeliveryConformanceIT extends ConformanceTestBase {
                         subscription.ackInbox(),
                         null,
                         Ack.newBuilder().setSubject(channel).build().toByteArray());
+        assertThat(subscription.drain()).allMatch(again -> again.getSequence() == 1);
         subscription.awaitRedelivered("1");
         subscription.ack(1, 1, 1);
+        subscription.skipRedeliveriesUpTo(1);
         subscription.awaitNew("2");
         subscription.ack(2);
-        assertThat(subscription.poll(Duration.ofMillis(800))).isNull();
+        awaitRecorded(way, channel, 2, 0);
+        subscription.drain();
+
+        // If 2 were still pending, it would expire before 3.
+        session.publish(channel, "3");
+        subscription.awaitNew("3");
+        subscription.awaitRedelivered("3");
     }
 }

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,12 +11,10 @@ import io.nats.client.Subscription;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.proto.stan.Ack;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** A client with few permissions uses streaming as usual, and a curious one gets nothing of that. */
 class RestrictedClientsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String USERS = """
             authorization {
               users: [
@@ -27,7 +27,7 @@ class RestrictedClientsIT {
 
     private static Received subscribe(StreamingConnection session) throws Exception {
         Received received = new Received();
-        SubscriptionOptions oneAtATime = new SubscriptionOptions.Builder()
+        SubscriptionOptions oneAtATime = options()
                 .durableName("worker")
                 .deliverAllAvailable()
                 .manualAcks()
@@ -39,7 +39,7 @@ class RestrictedClientsIT {
 
     private static Subscription listen(Connection client, String pattern) throws Exception {
         Subscription subscription = client.subscribe(pattern);
-        client.flush(LIMIT);
+        client.flush(TIMEOUT);
         return subscription;
     }
 
@@ -63,10 +63,10 @@ class RestrictedClientsIT {
             received.all().get(0).ack();
             received.awaitTexts("1", "2");
 
-            Message first = acks.nextMessage(LIMIT); // a user who may do everything sees how others acknowledge
+            Message first = acks.nextMessage(TIMEOUT); // a user who may do everything sees how others acknowledge
             Ack second = Ack.newBuilder().setSubject("orders").setSequence(2).build();
             spy.publish(first.getSubject(), second.toByteArray());
-            spy.flush(LIMIT);
+            spy.flush(TIMEOUT);
             session.close();
             subscribe(shops.open("shop-1", node)).awaitTexts("2");
 
@@ -77,9 +77,9 @@ class RestrictedClientsIT {
 
     /** Without empty answers to heartbeats, which are like those of any client to another one. */
     private static Message next(Subscription subscription) throws InterruptedException {
-        Message heard = subscription.nextMessage(LIMIT);
+        Message heard = subscription.nextMessage(TIMEOUT);
         while (heard.getSubject().startsWith("_INBOX.") && heard.getData().length == 0) {
-            heard = subscription.nextMessage(LIMIT);
+            heard = subscription.nextMessage(TIMEOUT);
         }
         return heard;
     }

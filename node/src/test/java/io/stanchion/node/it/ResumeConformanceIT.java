@@ -88,6 +88,7 @@ class ResumeConformanceIT extends ConformanceTestBase {
         durable.ack(2, 3); // to the old inbox: nobody's any more
         resumed.awaitRedelivered("2", "3"); // after the new ack wait, and the new window is still full
         resumed.ack(2);
+        resumed.skipRedeliveriesUpTo(3);
         resumed.awaitNew("4");
     }
 

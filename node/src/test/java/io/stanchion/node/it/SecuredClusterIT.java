@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.MethodDescriptor;
@@ -67,7 +68,7 @@ class SecuredClusterIT {
         try (StanClients clients = new StanClients(cluster)) {
             StreamingConnection session = clients.open("client", cluster.awaitFollower());
             Received received = new Received();
-            session.subscribe("channel", received);
+            session.subscribe("channel", received, options().build());
             session.publish("channel", "hello".getBytes(StandardCharsets.UTF_8));
             received.awaitTexts("hello");
         }

@@ -12,7 +12,6 @@ import io.stanchion.proto.stan.Ping;
 import io.stanchion.proto.stan.PingResponse;
 import io.stanchion.proto.stan.StartPosition;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -77,11 +76,8 @@ class SessionConformanceIT extends ConformanceTestBase {
         if (way == Way.LEADER_LOST) {
             world().disturb(way);
         } else {
-            long before = System.nanoTime();
+            // ConnectRequestsTest shows, with manual timers, that another ID does not wait for the check.
             assertThat(session(connection(way), unused()).clientId()).isNotEmpty();
-            assertThat(Duration.ofNanos(System.nanoTime() - before))
-                    .as("another ID does not wait for the check")
-                    .isLessThan(Duration.ofMillis(500));
         }
 
         int winners = 0;

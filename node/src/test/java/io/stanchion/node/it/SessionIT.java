@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,7 +35,7 @@ class SessionIT extends ClusterTestBase {
         publish(crashed, name, "1");
         before.awaitTexts("1");
         before.all().get(0).ack();
-        crashed.getNatsConnection().flush(Duration.ofSeconds(10)); // otherwise the ack may be lost with the connection
+        crashed.getNatsConnection().flush(TIMEOUT); // otherwise the ack may be lost with the connection
         crashed.getNatsConnection().close(); // no CloseRequest: the server learns of it from the socket
 
         StreamingConnection again = open(name, through);
@@ -68,13 +69,12 @@ class SessionIT extends ClusterTestBase {
                 clients().nats("service", cluster().nodes().get(0));
         service.createDispatcher(request -> service.publish(request.getReplyTo(), request.getData()))
                 .subscribe("echo");
-        service.flush(Duration.ofSeconds(5));
+        service.flush(TIMEOUT);
         io.nats.client.Connection asker =
                 clients().nats("asker", cluster().nodes().get(1));
 
-        await().atMost(Duration.ofSeconds(10))
-                .untilAsserted(() -> assertThat(asker.request("echo", "hello".getBytes(UTF_8), Duration.ofSeconds(1)))
-                        .isNotNull()
-                        .satisfies(answer -> assertThat(answer.getData()).isEqualTo("hello".getBytes(UTF_8))));
+        await().untilAsserted(() -> assertThat(asker.request("echo", "hello".getBytes(UTF_8), Duration.ofSeconds(1)))
+                .isNotNull()
+                .satisfies(answer -> assertThat(answer.getData()).isEqualTo("hello".getBytes(UTF_8))));
     }
 }

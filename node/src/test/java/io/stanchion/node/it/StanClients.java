@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
@@ -39,7 +41,7 @@ final class StanClients implements AutoCloseable {
     StreamingConnection open(String clientId, TestNode through, UnaryOperator<Options.Builder> more)
             throws IOException, InterruptedException {
         Connection nats = nats(clientId, through);
-        Options.Builder options = new Options.Builder().natsConn(nats).connectWait(Duration.ofSeconds(10));
+        Options.Builder options = new Options.Builder().natsConn(nats).connectWait(TIMEOUT);
         StreamingConnection session = NatsStreaming.connect(
                 cluster.clusterId(), clientId, more.apply(options).build());
         sessions.add(session);
@@ -55,7 +57,7 @@ final class StanClients implements AutoCloseable {
         Connection nats = Nats.connect(options.connectionName(name)
                 .servers(cluster.urlsFrom(through).toArray(String[]::new))
                 .noRandomize()
-                .connectionTimeout(Duration.ofSeconds(5))
+                .connectionTimeout(TIMEOUT)
                 .maxReconnects(-1)
                 .reconnectWait(Duration.ofMillis(50))
                 .reconnectJitter(Duration.ofMillis(1)) // none at all ends the reconnecting thread of the library

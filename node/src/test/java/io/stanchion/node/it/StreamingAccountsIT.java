@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** Three nodes with streaming in two accounts, whose clients use the same names for everything. */
 class StreamingAccountsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String ACCOUNTS = """
             accounts {
               SHOP { users: [{ user: ann, password: pw }] }
@@ -53,10 +53,8 @@ class StreamingAccountsIT {
 
     private static Received subscribe(StreamingConnection session) throws Exception {
         Received received = new Received();
-        SubscriptionOptions durable = new SubscriptionOptions.Builder()
-                .durableName("worker")
-                .deliverAllAvailable()
-                .build();
+        SubscriptionOptions durable =
+                options().durableName("worker").deliverAllAvailable().build();
         session.subscribe("orders", received, durable);
         return received;
     }
@@ -89,7 +87,7 @@ class StreamingAccountsIT {
 
         ofBilling.close();
         publish(ofShop, "s4");
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(inShop.texts()).endsWith("s4"));
+        await().untilAsserted(() -> assertThat(inShop.texts()).endsWith("s4"));
         ofBilling = billing.open("client", cluster.awaitFollower());
         publish(ofBilling, "b4");
         Received again = subscribe(ofBilling);
@@ -106,10 +104,9 @@ class StreamingAccountsIT {
         assertThat(Shell.run(asked, "channels").out())
                 .containsPattern("BILLING/orders +1 ")
                 .containsPattern("\norders +2 ");
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(
-                                Shell.run(asked, "durables", "BILLING/orders").out())
-                        .containsPattern("BILLING/orders +worker +0 .* BILLING/client@" + asked.id()));
+        await().untilAsserted(() -> assertThat(
+                        Shell.run(asked, "durables", "BILLING/orders").out())
+                .containsPattern("BILLING/orders +worker +0 .* BILLING/client@" + asked.id()));
         assertThat(Shell.run(asked, "clients").out()).containsPattern("BILLING/client +" + asked.id());
         assertThat(Shell.run(asked, "publish", "STOCK/orders", "e1").err())
                 .contains("\"STOCK/orders\" cannot be the name of a channel");

@@ -10,7 +10,6 @@ import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.proto.stan.StartPosition;
 import io.stanchion.proto.stan.SubscriptionRequest;
 import io.stanchion.proto.stan.SubscriptionResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -113,18 +112,12 @@ class SubscribeConformanceIT extends ConformanceTestBase {
     @Test
     @DisplayName("row 11: everything expired")
     void shouldBeginBehindTheLastWhenEverythingHasExpired() throws Exception {
-        try (TestCluster node = TestCluster.start(1, List.of("store_limits { max_age: \"1s\" }"));
+        try (TestCluster node =
+                        TestCluster.start(1, List.of("store_limits { channels { aged: { max_age: \"1s\" } } }"));
                 RawStanClient stan = new RawStanClient(node.awaitLeader().clientPort(), node.clusterId())) {
             RawSession session = session(stan, "s");
             session.publish("aged", "1", "2", "3");
-            await().atMost(Duration.ofSeconds(10))
-                    .pollInterval(Duration.ofMillis(200))
-                    .until(() -> {
-                        RawSubscription all = session.subscribe("aged", SubscribeConformanceIT::first);
-                        boolean expired = all.poll(Duration.ofMillis(100)) == null;
-                        all.close();
-                        return expired;
-                    });
+            await().until(() -> node.awaitLeader().storedMessages() == 0);
             for (Begin begin : BEGINS) {
                 RawSubscription subscription = session.subscribe("aged", begin.options);
                 subscription.expectSilence();

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** Three nodes, and an operator who asks all of them through one. */
 class SystemAccountIT {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String OPERATOR = """
             accounts { $SYS { users: [{ user: admin, password: pw }] } }
@@ -29,7 +28,7 @@ class SystemAccountIT {
     private static Options.Builder to(TestNode node) {
         return new Options.Builder()
                 .server("nats://127.0.0.1:" + node.clientPort())
-                .connectionTimeout(LIMIT)
+                .connectionTimeout(TIMEOUT)
                 .noReconnect();
     }
 
@@ -47,7 +46,7 @@ class SystemAccountIT {
             operator.publish("$SYS.REQ.SERVER.PING.VARZ", inbox.getSubject(), new byte[0]);
             Map<String, String> ids = new TreeMap<>();
             for (int i = 0; i < 3; i++) {
-                JsonNode answer = read(inbox.nextMessage(LIMIT));
+                JsonNode answer = read(inbox.nextMessage(TIMEOUT));
                 ids.put(
                         answer.at("/server/name").asText(),
                         answer.at("/data/server_id").asText());
@@ -57,9 +56,9 @@ class SystemAccountIT {
 
             String kick = "{\"cid\": " + client.getServerInfo().getClientId() + "}";
             Message done = operator.request(
-                    "$SYS.REQ.SERVER." + ids.get("b") + ".KICK", kick.getBytes(StandardCharsets.UTF_8), LIMIT);
+                    "$SYS.REQ.SERVER." + ids.get("b") + ".KICK", kick.getBytes(StandardCharsets.UTF_8), TIMEOUT);
             assertThat(read(done).has("error")).isFalse();
-            await().atMost(LIMIT).until(() -> client.getStatus() == Connection.Status.CLOSED);
+            await().until(() -> client.getStatus() == Connection.Status.CLOSED);
         }
     }
 }

@@ -20,8 +20,12 @@ import picocli.CommandLine;
 
 /** Nodes in this JVM, on loopback ports and in a temporary folder of their own. Used by one test thread. */
 final class TestCluster implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
-    private static final Duration LEADER_LIMIT = Duration.ofSeconds(20);
+
+    /** So long that a busy machine causes no election. */
+    private static final String STABLE_LEADER = "election_timeout_min: \"2s\", election_timeout_max: \"4s\"";
+
+    /** A cluster setting for tests that stop many leaders. */
+    static final String QUICK_FAILOVER = "election_timeout_min: \"900ms\", election_timeout_max: \"1300ms\"";
 
     private final Path folder;
     private final List<TestNode> nodes;
@@ -93,6 +97,8 @@ final class TestCluster implements AutoCloseable {
             List<String> settings = new ArrayList<>(streamingSettings);
             if (size > 1) {
                 settings.add("cluster { node_id: " + idOf(i) + ", peers: " + peers
+                        + ", election_timeout_first: \"200ms\""
+                        + (clusterSettings.contains(QUICK_FAILOVER) ? "" : ", " + STABLE_LEADER)
                         + clusterSettings.stream().map(line -> ", " + line).collect(Collectors.joining()) + " }");
             }
             nodes.add(new TestNode(
@@ -114,7 +120,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** All at once: none is ready before a majority runs. */
-    private void startAll() {
+    void startAll() {
         CompletableFuture<?>[] starts = nodes.stream()
                 .map(node -> CompletableFuture.runAsync(() -> start(node)))
                 .toArray(CompletableFuture<?>[]::new);
@@ -134,8 +140,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     TestNode awaitLeader() {
-        return await().atMost(LEADER_LIMIT)
-                .pollInterval(Duration.ofMillis(10))
+        return await().pollInterval(Duration.ofMillis(10))
                 .until(
                         () -> nodes.stream()
                                 .filter(TestNode::isLeader)
@@ -165,7 +170,7 @@ final class TestCluster implements AutoCloseable {
         int status = new CommandLine(new ClusterCommand())
                 .execute("--peer", "127.0.0.1:" + node.peerPort(), "transfer", node.id());
         assertThat(status).isZero();
-        await().atMost(LEADER_LIMIT).until(node::isLeader);
+        await().until(node::isLeader);
     }
 
     void restart(TestNode node) {
@@ -175,7 +180,7 @@ final class TestCluster implements AutoCloseable {
 
     /** All running nodes are ready. */
     void awaitReady() {
-        await().atMost(START_LIMIT).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
+        await().pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
             for (TestNode node : nodes) {
                 if (node.isRunning() && !node.isReady()) {
                     throw new AssertionError("node " + node.id() + " is not ready: " + node.health());

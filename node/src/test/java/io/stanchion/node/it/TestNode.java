@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,7 +20,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -197,7 +197,7 @@ final class TestNode {
 
     /** On a busy machine, the leader can change at any time, and nodes are not ready for a moment. */
     void awaitReady() {
-        await().atMost(Duration.ofSeconds(30)).until(this::health, String::isEmpty);
+        await().until(this::health, String::isEmpty);
     }
 
     /** Why it is not ready; empty if it is. */
@@ -254,8 +254,7 @@ final class TestNode {
     private HttpResponse<String> send(String path, HttpRequest.Builder request) {
         URI uri = URI.create(url(path));
         try {
-            return HTTP.send(
-                    request.uri(uri).timeout(Duration.ofSeconds(20)).build(), HttpResponse.BodyHandlers.ofString());
+            return HTTP.send(request.uri(uri).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {
             throw new IllegalStateException("node " + id + " does not answer on its monitoring port", e);
         } catch (InterruptedException e) {

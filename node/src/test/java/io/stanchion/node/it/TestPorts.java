@@ -1,6 +1,6 @@
 package io.stanchion.node.it;
 
-import io.stanchion.node.LoopbackPorts;
+import io.stanchion.testkit.LoopbackPorts;
 
 /** Ports of one node; its Raft port is the one after {@code peer}. */
 record TestPorts(int client, int monitor, int peer) {

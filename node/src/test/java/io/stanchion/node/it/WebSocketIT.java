@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.ClusterTestBase.options;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -15,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** A streaming client that connects with a WebSocket. */
 class WebSocketIT {
-    private static final Duration WAIT = Duration.ofSeconds(30);
 
     @Test
     void shouldGoOnAtAnotherNodeWhenItsOwnDies() throws Exception {
@@ -30,27 +31,28 @@ class WebSocketIT {
             String second = address(nodes.get(1));
             io.nats.client.Options options = new io.nats.client.Options.Builder()
                     .server("ws://" + first)
-                    .connectionTimeout(WAIT)
+                    .connectionTimeout(TIMEOUT)
                     .maxReconnects(-1)
                     .reconnectWait(Duration.ofMillis(50))
                     .errorListener(new io.nats.client.ErrorListener() {})
                     .build();
             try (Connection nats = Nats.connect(options)) {
-                await().atMost(WAIT)
-                        .untilAsserted(() -> assertThat(nats.getServerInfo().getConnectURLs())
-                                .containsExactly(first, second));
+                await().untilAsserted(() ->
+                        assertThat(nats.getServerInfo().getConnectURLs()).containsExactly(first, second));
                 StreamingConnection session = NatsStreaming.connect(
                         cluster.clusterId(),
                         "browser",
-                        new Options.Builder().natsConn(nats).connectWait(WAIT).build());
+                        new Options.Builder()
+                                .natsConn(nats)
+                                .connectWait(TIMEOUT)
+                                .build());
                 Received received = new Received();
-                session.subscribe("channel", received);
+                session.subscribe("channel", received, options().build());
                 session.publish("channel", "one".getBytes(UTF_8));
                 received.awaitTexts("one");
 
                 nodes.get(0).stopAbruptly();
-                await().atMost(WAIT)
-                        .until(() -> String.valueOf(nats.getConnectedUrl()).contains(second));
+                await().until(() -> String.valueOf(nats.getConnectedUrl()).contains(second));
                 session.publish("channel", "two".getBytes(UTF_8));
                 received.awaitTextsOnceOrMore("one", "two");
             }

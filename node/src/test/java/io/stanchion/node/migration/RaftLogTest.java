@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.raftsm.delivery.SequenceRanges;
+import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,9 +132,8 @@ class RaftLogTest {
         return false;
     }
 
-    @Test
-    void shouldReadOrRefuseAnyDamagedLog() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldReadOrRefuseAnyDamagedLog(long seed) throws IOException {
         Random random = new Random(seed);
         byte[] sound = Files.readAllBytes(SAMPLE.resolve("raft.log"));
         int refused = 0;
@@ -147,11 +147,9 @@ class RaftLogTest {
                 durables(folder, random.nextBoolean() ? STRICT : SKIPPING);
             } catch (IOException e) {
                 refused++;
-            } catch (RuntimeException e) {
-                throw new AssertionError("repeat with -Dseed=" + seed, e);
             }
         }
-        assertThat(refused).as("repeat with -Dseed=" + seed).isPositive();
+        assertThat(refused).isPositive();
     }
 
     private Path copy(Path directory) throws IOException {

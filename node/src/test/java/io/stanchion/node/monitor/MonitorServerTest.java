@@ -1,5 +1,7 @@
 package io.stanchion.node.monitor;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +28,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The door of monitoring; what the pages say is tested with a running node. */
 class MonitorServerTest {
     private static final String HOST = "127.0.0.1";
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
 
@@ -216,14 +216,14 @@ class MonitorServerTest {
             scrapes.add(client);
         }
         // One is being answered and eight wait. The server may read the requests in another order than they were sent.
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().until(() -> {
             scrapes.removeIf(MonitorServerTest::isClosed);
             return scrapes.size() == 9;
         });
         assertThat(ask(server, "GET /livez HTTP/1.0\r\n\r\n")).contains(" 200 OK");
         assertThat(healthStatus(server)).isEqualTo(200);
         read.countDown();
-        scrapes.get(0).setSoTimeout((int) PATIENCE.toMillis());
+        scrapes.get(0).setSoTimeout(TIMEOUT_MILLIS);
         assertThat(readAll(scrapes.get(0))).contains("500 Internal Server Error");
     }
 
@@ -240,7 +240,7 @@ class MonitorServerTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -249,7 +249,7 @@ class MonitorServerTest {
     private Socket connect(MonitorServer server) throws IOException {
         Socket client = new Socket(InetAddress.getLoopbackAddress(), server.port());
         opened.add(client);
-        client.setSoTimeout((int) PATIENCE.toMillis());
+        client.setSoTimeout(TIMEOUT_MILLIS);
         return client;
     }
 
@@ -276,7 +276,7 @@ class MonitorServerTest {
 
     private static int healthStatus(MonitorServer server) throws IOException, InterruptedException {
         URI uri = URI.create("http://" + HOST + ":" + server.port() + "/healthz");
-        HttpRequest request = HttpRequest.newBuilder(uri).timeout(PATIENCE).build();
+        HttpRequest request = HttpRequest.newBuilder(uri).timeout(TIMEOUT).build();
         return HttpClient.newHttpClient()
                 .send(request, BodyHandlers.discarding())
                 .statusCode();

@@ -11,7 +11,6 @@ import java.util.concurrent.Callable;
 
 /** Three nodes in one JVM. */
 final class MeshCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final long QUEUED_BYTES_MAX = 64L << 20;
     private final List<PeerAddress> addresses =
@@ -61,7 +60,7 @@ final class MeshCluster implements AutoCloseable {
     }
 
     static void awaitThat(Callable<Boolean> condition) {
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).until(condition);
+        await().pollInterval(Duration.ofMillis(5)).until(condition);
     }
 
     @Override

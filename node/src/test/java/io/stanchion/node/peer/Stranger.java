@@ -1,5 +1,7 @@
 package io.stanchion.node.peer;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -24,7 +26,6 @@ import javax.net.ssl.SSLException;
 
 /** Somebody who has a node's address, and calls gRPC methods of any service there. */
 public final class Stranger implements AutoCloseable {
-    private static final int PATIENCE_SECONDS = 20;
 
     private final ManagedChannel channel;
 
@@ -71,7 +72,7 @@ public final class Stranger implements AutoCloseable {
                 .build();
         CompletableFuture<Status.Code> end = new CompletableFuture<>();
         ClientCall<byte[], byte[]> call =
-                channel.newCall(any, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
+                channel.newCall(any, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         call.start(
                 new ClientCall.Listener<>() {
                     @Override

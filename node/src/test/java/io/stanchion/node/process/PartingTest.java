@@ -1,9 +1,10 @@
 package io.stanchion.node.process;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.stanchion.node.config.NodeConfig.LameDuck;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -27,10 +28,10 @@ class PartingTest {
         Parting parting = Parting.unhurried(new LameDuck(3_600_000, 3_600_000));
         Thread signal = new Thread(parting::hurry);
         signal.start();
-        long begin = System.nanoTime();
-        parting.awaitGrace();
-        parting.awaitNext(2);
+        assertTimeoutPreemptively(TIMEOUT, () -> {
+            parting.awaitGrace();
+            parting.awaitNext(2);
+        });
         signal.join();
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(30));
     }
 }

@@ -9,10 +9,10 @@ import io.stanchion.gateway.net.GatewayServer;
 import io.stanchion.node.config.NodeConfig.LameDuck;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class RetirementTest {
@@ -31,7 +31,7 @@ class RetirementTest {
                             () -> true,
                             () -> true,
                             500)
-                    .run(Parting.prompt(new LameDuck(0, 0)));
+                    .run(new Parting(0, 0, () -> 0));
         }
 
         assertThat(happened).startsWith("resigned", "looked");
@@ -62,10 +62,13 @@ class RetirementTest {
     void shouldNotWaitForAnswersThatNobodyCanGive() throws Exception {
         try (GatewayServer elsewhere = GatewayServer.withoutClients(GatewayConfig.defaults(), new Accounts())) {
             Retirement retirement = new Retirement(() -> {}, elsewhere, () -> 1, () -> false, () -> true, 500);
-            long begin = System.nanoTime();
-            retirement.run(Parting.prompt(new LameDuck(0, 0)));
-            assertThat(Duration.ofNanos(System.nanoTime() - begin))
-                    .isBetween(Duration.ofMillis(900), Duration.ofMillis(2_900));
+            AtomicLong millis = new AtomicLong(-100);
+
+            retirement.run(new Parting(0, 0, () -> millis.addAndGet(100) * 1_000_000));
+
+            assertThat(millis)
+                    .as("the first reading after two election timeouts")
+                    .hasValue(1_100);
         }
     }
 }

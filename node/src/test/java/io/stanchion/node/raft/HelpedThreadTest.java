@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ class HelpedThreadTest {
         }
 
         for (CountDownLatch end : ends) { // a piece that was overlooked would wait for a minute
-            assertThat(end.await(30, TimeUnit.SECONDS))
+            assertThat(end.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as("all pieces are done")
                     .isTrue();
         }

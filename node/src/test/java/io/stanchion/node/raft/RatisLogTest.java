@@ -1,9 +1,11 @@
 package io.stanchion.node.raft;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * The gateway's end of the log before a cluster that does all that clusters do. {@code -Dstanchion.seed=N} repeats one life,
- * {@code -Dstanchion.seeds=N} runs more or fewer than usual.
- */
+/** The gateway's end of the log, against a simulated cluster that fails in all possible ways. */
 class RatisLogTest {
     private static final int SEEDS = 400;
     private static final int THREADS = 3;
@@ -26,25 +25,22 @@ class RatisLogTest {
 
     @Test
     void shouldApplyEverythingOnceAndInOrderAndAnswerItOnceWhateverHappens() {
-        Long only = Long.getLong("stanchion.seed");
-        if (only != null) {
-            run(only);
-            return;
-        }
-        // Half of the seeds are always the same, half are new each time.
-        long fresh = System.nanoTime();
+        long[] seeds = Seeds.of(SEEDS).toArray();
         long leaderChanges = 0;
         long repeats = 0;
         long lostEntries = 0;
         long refused = 0;
         long voids = 0;
-        for (int i = 0; i < Integer.getInteger("stanchion.seeds", SEEDS); i++) {
-            LogSimulation life = run(i % 2 == 0 ? i : fresh + i);
+        for (long seed : seeds) {
+            LogSimulation life = run(seed);
             leaderChanges += life.cluster.leaderChanges;
             repeats += life.cluster.repeats;
             lostEntries += life.cluster.lostEntries;
             refused += life.refused();
             voids += life.cluster.voids;
+        }
+        if (seeds.length == 1) {
+            return; // a repeated seed need not cover every case
         }
         assertThat(leaderChanges).as("changes of leaders").isPositive();
         assertThat(repeats).as("batches sent again").isPositive();
@@ -90,12 +86,15 @@ class RatisLogTest {
                 }));
             }
             threads.forEach(CompletableFuture::join);
-            assertThat(answers.await(10, TimeUnit.SECONDS)).as("answered").isTrue();
+            assertThat(answers.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .as("answered")
+                    .isTrue();
         } finally {
             leader.shutdown();
         }
         assertThat(fault).hasNullValue();
-        assertThat(leader.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(leader.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         for (int thread = 0; thread < THREADS; thread++) {
             String channel = "orders." + thread;
             assertThat(machine.stored.stream().filter(text -> text.startsWith(channel + " ")))
@@ -111,10 +110,7 @@ class RatisLogTest {
             life.run();
             return life;
         } catch (AssertionError | RuntimeException e) {
-            throw new AssertionError(
-                    "seed " + seed + " fails; repeat it with: mvn -pl node -am test -Dtest=RatisLogTest"
-                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dstanchion.seed=" + seed,
-                    e);
+            throw Seeds.failure(RatisLogTest.class, seed, e);
         }
     }
 }

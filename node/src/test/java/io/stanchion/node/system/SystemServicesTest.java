@@ -1,5 +1,6 @@
 package io.stanchion.node.system;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +28,6 @@ import io.stanchion.node.monitor.Pages;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +44,6 @@ import org.junit.jupiter.api.Test;
 /** What clients of each account can ask a node, and what they hear from it. */
 class SystemServicesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final String SECRET = "s3cret";
     private static final User OPERATOR =
             User.withPassword("admin", Password.of(SECRET)).in("$SYS");
@@ -126,7 +125,7 @@ class SystemServicesTest {
     }
 
     private static JsonNode ask(Connection client, String subject, String body) throws Exception {
-        Message answer = client.request(subject, body.getBytes(StandardCharsets.UTF_8), PATIENCE);
+        Message answer = client.request(subject, body.getBytes(StandardCharsets.UTF_8), TIMEOUT);
         return read(Objects.requireNonNull(answer, "no answer to " + subject));
     }
 
@@ -154,7 +153,7 @@ class SystemServicesTest {
         Connection operator = connect(OPERATOR);
         Connection client = connect(OTHER);
         client.subscribe("prices");
-        client.flush(PATIENCE);
+        client.flush(TIMEOUT);
 
         String options = "{\"auth\": true, \"subscriptions\": true, \"acc\": \"OTHER\", \"state\": 2, \"sort\": \"\"}";
         JsonNode answer = ask(operator, "$SYS.REQ.SERVER.PING.CONNZ", options);
@@ -189,7 +188,7 @@ class SystemServicesTest {
         Connection operator = connect(OPERATOR);
         Connection client = connect(OTHER);
         client.publish("prices", new byte[5]);
-        client.flush(PATIENCE);
+        client.flush(TIMEOUT);
 
         JsonNode statistics = ask(operator, "$SYS.REQ.ACCOUNT.OTHER.STATZ", "").at("/data/account_statz");
         assertThat(statistics).hasSize(1);
@@ -284,7 +283,7 @@ class SystemServicesTest {
     private static boolean hasNoResponders(Connection client, String subject) throws Exception {
         Subscription inbox = client.subscribe(client.createInbox());
         client.publish(subject, inbox.getSubject(), new byte[0]);
-        Message status = Objects.requireNonNull(inbox.nextMessage(PATIENCE), "neither an answer nor a status");
+        Message status = Objects.requireNonNull(inbox.nextMessage(TIMEOUT), "neither an answer nor a status");
         return status.isStatusMessage() && status.getStatus().getCode() == 503;
     }
 
@@ -309,7 +308,7 @@ class SystemServicesTest {
         assertThat(ask(operator, here("KICK"), "{\"cid\": " + id + "}").has("error"))
                 .isFalse();
 
-        await().atMost(PATIENCE).until(() -> other.getStatus() == Connection.Status.CLOSED);
+        await().until(() -> other.getStatus() == Connection.Status.CLOSED);
         JsonNode closed = ask(operator, here("CONNZ"), "{\"state\": 1, \"cid\": " + id + "}");
         assertThat(closed.at("/data/connections/0/reason").asText()).isEqualTo("Kicked");
         assertThat(ask(operator, here("KICK"), "{\"cid\": 999}")
@@ -336,7 +335,7 @@ class SystemServicesTest {
         Subscription goes = operator.subscribe("$SYS.ACCOUNT.*.DISCONNECT");
         Subscription refused = operator.subscribe("$SYS.SERVER.*.CLIENT.AUTH.ERR");
         Subscription counted = operator.subscribe("$SYS.ACCOUNT.OTHER.SERVER.CONNS");
-        operator.flush(PATIENCE);
+        operator.flush(TIMEOUT);
 
         connect(OTHER).close();
 
@@ -359,6 +358,6 @@ class SystemServicesTest {
     }
 
     private static JsonNode next(Subscription events) throws Exception {
-        return read(Objects.requireNonNull(events.nextMessage(PATIENCE), () -> "no event " + events.getSubject()));
+        return read(Objects.requireNonNull(events.nextMessage(TIMEOUT), () -> "no event " + events.getSubject()));
     }
 }

@@ -7,11 +7,9 @@ import io.stanchion.proto.command.BatchReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.Checkpoint;
 import io.stanchion.raftsm.store.LogPosition;
+import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.RaftGroup;
@@ -30,13 +27,9 @@ import org.apache.ratis.protocol.RaftPeer;
 
 /** Some nodes of one group. They pull checkpoints from each other by copying files. */
 final class TestGroup implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** Nothing of the log is kept behind a snapshot. */
     static final LogBudget KEEP_NOTHING = new LogBudget(1 << 30, 0, Long.MAX_VALUE);
-
-    private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger(ThreadLocalRandom.current().nextInt(8_500));
 
     /** The wall clock of all nodes; monotonic time stands still when it is set. */
     final AtomicLong clockNanos = new AtomicLong(1_000_000_000L);
@@ -63,7 +56,7 @@ final class TestGroup implements AutoCloseable {
         for (int i = 0; i < encryptions.size(); i++) {
             peers.add(RaftPeer.newBuilder()
                     .setId("n" + i)
-                    .setAddress("127.0.0.1:" + freePort())
+                    .setAddress("127.0.0.1:" + LoopbackPorts.free(1))
                     .build());
         }
         RaftGroup group = RaftGroup.valueOf(RaftGroupId.valueOf(UUID.randomUUID()), peers);
@@ -74,23 +67,6 @@ final class TestGroup implements AutoCloseable {
         for (int i = 0; i < nodes.size(); i++) {
             nodes.get(i).encryption = encryptions.get(i);
             start(nodes.get(i));
-        }
-    }
-
-    /**
-     * Below the range from which the kernel serves outgoing connections, so that it is free again after a stop; each of the two JVMs
-     * that run tests side by side draws from a half of its own, in turn: what it has given away is free until a node listens there.
-     */
-    private static int freePort() {
-        int jvm = Integer.getInteger("test.jvm", 1) % 2;
-        while (true) {
-            int port = 15_000 + jvm * 8_500 + NEXT_PORT.getAndIncrement() % 8_500;
-            try (ServerSocket socket = new ServerSocket()) {
-                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-                return port;
-            } catch (IOException e) {
-                // taken; another one then
-            }
         }
     }
 
@@ -132,7 +108,6 @@ final class TestGroup implements AutoCloseable {
 
     TestNode awaitLeader() {
         await("a leader")
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> running.values().stream().anyMatch(TestNode::isLeading));
         return running.values().stream().filter(TestNode::isLeading).findFirst().orElseGet(this::awaitLeader);
@@ -141,14 +116,12 @@ final class TestGroup implements AutoCloseable {
     /** Sends a batch to whoever leads until it is answered. The number on it sees to it that it is applied once. */
     BatchReply submit(Batch batch) {
         return await("an answer")
-                .atMost(PATIENCE)
                 .ignoreExceptions()
                 .until(() -> awaitLeader().submit(batch), reply -> reply.getExpectedNumber() == 0);
     }
 
     void awaitApplied(TestNode node, long index) {
         await("entry " + index + " on " + node.id())
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> node.machine().appliedIndex() >= index);
     }

@@ -10,7 +10,7 @@ final class CrashingStore {
     private CrashingStore() {}
 
     public static void main(String[] args) throws IOException {
-        StoreTest.applyUpTo(Path.of(args[0]), Long.parseLong(args[1]), Integer.parseInt(args[2]));
+        StoreIT.applyUpTo(Path.of(args[0]), Long.parseLong(args[1]), Integer.parseInt(args[2]));
         Runtime.getRuntime().halt(EXIT_CODE);
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.store;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Changes.PutRun;
 import io.stanchion.raftsm.model.Changes.Trim;
 import io.stanchion.raftsm.model.RunIndex.Run;
+import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -223,9 +225,8 @@ class RunStoreTest {
         assertThat(runs.runAt(CHANNEL - 1, 1)).isNull();
     }
 
-    @Test
-    void shouldFindRunsByTimeAsAScanWould() {
-        long seed = System.nanoTime();
+    @SeededTest
+    void shouldFindRunsByTimeAsAScanWould(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<PutRun> all = new ArrayList<>();
         long first = 1;
@@ -426,7 +427,7 @@ class RunStoreTest {
             }
         }
         for (Future<Long> read : reads) {
-            assertThat(read.get(30, TimeUnit.SECONDS)).isPositive();
+            assertThat(read.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isPositive();
         }
         readers.shutdown();
     }

@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.transport;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,7 +33,6 @@ import org.junit.jupiter.api.Test;
 
 /** The other server is played by the test, which reads frames and answers as it likes. */
 class RaftLinkTest {
-    private static final int PATIENCE_SECONDS = 20;
 
     private final EventLoopGroup loops = new SpreadLoops("test", 1, NioIoHandler.newFactory());
     private ServerSocket other;
@@ -40,7 +41,7 @@ class RaftLinkTest {
     @BeforeEach
     void open() throws IOException {
         other = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        other.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+        other.setSoTimeout(TIMEOUT_MILLIS);
         Bootstrap bootstrap = new Bootstrap()
                 .group(loops)
                 .channel(NioSocketChannel.class)
@@ -84,8 +85,10 @@ class RaftLinkTest {
             answer(connection, secondId, 2);
             answer(connection, firstId, 1);
 
-            assertThat(first.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getTerm()).isEqualTo(1);
-            assertThat(second.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getTerm()).isEqualTo(2);
+            assertThat(first.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getTerm())
+                    .isEqualTo(1);
+            assertThat(second.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getTerm())
+                    .isEqualTo(2);
         }
     }
 
@@ -99,7 +102,7 @@ class RaftLinkTest {
                     RaftCall.failure(
                             allocator(), readCall(connection).callId(), "not ready".getBytes(StandardCharsets.UTF_8)));
 
-            assertThatThrownBy(() -> vote.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> vote.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class)
                     .hasRootCauseInstanceOf(IOException.class)
                     .hasRootCauseMessage("not ready");
@@ -114,13 +117,14 @@ class RaftLinkTest {
             lost = askForVote();
             readCall(connection);
         }
-        assertThatThrownBy(() -> lost.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> lost.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .hasRootCauseInstanceOf(IOException.class);
 
         CompletableFuture<RequestVoteReplyProto> next = askForVote();
         try (Socket connection = other.accept()) {
             answer(connection, readCall(connection).callId(), 7);
-            assertThat(next.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getTerm()).isEqualTo(7);
+            assertThat(next.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getTerm())
+                    .isEqualTo(7);
         }
     }
 
@@ -129,7 +133,7 @@ class RaftLinkTest {
     void shouldGiveUpAConnectionOnWhichNothingIsAnswered() throws Exception {
         try (Socket silent = other.accept()) {
             CompletableFuture<RequestVoteReplyProto> vote = askForVote();
-            assertThatThrownBy(() -> vote.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> vote.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasRootCauseMessage("the connection was closed");
         }
     }
@@ -157,7 +161,7 @@ class RaftLinkTest {
     private record Call(int kind, long callId) {}
 
     private static Call readCall(Socket connection) throws IOException {
-        connection.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+        connection.setSoTimeout(TIMEOUT_MILLIS);
         DataInputStream in = new DataInputStream(connection.getInputStream());
         int bytes = in.readInt();
         Call call = new Call(in.readUnsignedByte(), in.readLong());

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.transport;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,15 +11,14 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
+import io.stanchion.testkit.LoopbackPorts;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 
 /** The test is another server, and plays Ratis, which has no group yet. */
 class RaftRpcTest {
-    private static final int PATIENCE_SECONDS = 20;
     private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
 
     private final RaftServer ratis = (RaftServer) Proxy.newProxyInstance(
@@ -37,13 +36,13 @@ class RaftRpcTest {
     /** A node that lost its data starts again in the same process, so the kernel does not close what the node has left open. */
     @Test
     void shouldCloseItsConnectionsThoughAnEventLoopIsBusy() throws Exception {
-        int port = freePort();
+        int port = LoopbackPorts.free(1);
         Sockets sockets = new Sockets(NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class);
         TransportSettings settings = new TransportSettings(HOST, port, sockets, Optional.empty());
         RaftRpc rpc = new RaftRpc(new RaftTransport(), ratis, settings);
         rpc.start();
         try (Socket log = new Socket(HOST, port)) {
-            log.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+            log.setSoTimeout(TIMEOUT_MILLIS);
             DataInputStream answers = new DataInputStream(log.getInputStream());
             carryLog(log);
             answers.skipNBytes(answers.readInt());
@@ -57,12 +56,6 @@ class RaftRpcTest {
             rpc.close();
 
             assertThat(answers.read()).isEqualTo(-1);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
         }
     }
 

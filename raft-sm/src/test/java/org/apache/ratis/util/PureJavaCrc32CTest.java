@@ -3,23 +3,22 @@ package org.apache.ratis.util;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
+import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.zip.Checksum;
-import org.junit.jupiter.api.Test;
 
 class PureJavaCrc32CTest {
     private static final int ROUNDS = 200;
 
     private final PureJavaCrc32C ours = new PureJavaCrc32C();
 
-    @Test
-    void aLogThatRatisHasWrittenCanBeRead() throws IOException, ReflectiveOperationException {
+    @SeededTest
+    void aLogThatRatisHasWrittenCanBeRead(long seed) throws IOException, ReflectiveOperationException {
         URL ratis = JavaUtils.class.getProtectionDomain().getCodeSource().getLocation();
-        long seed = System.nanoTime();
         Random random = new Random(seed);
         try (URLClassLoader original = new URLClassLoader(new URL[] {ratis}, null)) {
             Checksum theirs = (Checksum) original.loadClass(PureJavaCrc32C.class.getName())
@@ -31,8 +30,8 @@ class PureJavaCrc32CTest {
                 random.nextBytes(entry);
                 theirs.reset();
                 theirs.update(entry, 0, entry.length);
-                assertEquals(theirs.getValue(), ofArray(entry), "seed " + seed);
-                assertEquals(theirs.getValue(), ofBuffer(entry), "seed " + seed);
+                assertEquals(theirs.getValue(), ofArray(entry));
+                assertEquals(theirs.getValue(), ofBuffer(entry));
             }
         }
     }

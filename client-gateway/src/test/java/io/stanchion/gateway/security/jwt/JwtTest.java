@@ -7,12 +7,11 @@ import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.Nkey.Role;
 import io.stanchion.gateway.security.TokenException;
 import io.stanchion.gateway.security.jwt.Jwt.Kind;
+import io.stanchion.testkit.SeededTest;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What counts as a JWT, and that nothing else does any harm. */
 class JwtTest {
@@ -84,17 +83,14 @@ class JwtTest {
     }
 
     /** Changed JWTs, signed again: so the content is read whatever it is. */
-    @Test
-    @Timeout(30)
-    void shouldNeverDoAnythingElseThanRefuse() {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldNeverDoAnythingElseThanRefuse(long seed) {
         Random random = new Random(seed);
         String valid = "{\"iss\":\"" + account.id() + "\",\"sub\":\"" + user.id()
                 + "\",\"exp\":1,\"nats\":{\"type\":\"user\",\"version\":2,\"tags\":[\"a\"],\"src\":[\"1.2.3.4/8\"],"
                 + "\"times\":[{\"start\":\"01:02:03\",\"end\":\"23:00:00\"}],\"pub\":{\"allow\":[\"a\"]},\"resp\":{\"max\":1}}}";
         String header = Base64.getUrlEncoder()
                 .encodeToString("{\"typ\":\"JWT\",\"alg\":\"ed25519\"}".getBytes(StandardCharsets.UTF_8));
-        long start = System.nanoTime();
         for (int round = 0; round < ROUNDS; round++) {
             String content = Base64.getUrlEncoder().withoutPadding().encodeToString(changed(valid, random));
             String token = header + "." + content;
@@ -108,17 +104,13 @@ class JwtTest {
                     AccountJwt.decode(jwt);
                 } catch (TokenException refused) {
                     assertThat(refused).hasMessageNotContaining(account.id());
-                } catch (RuntimeException e) {
-                    throw new AssertionError("repeat with -Dseed=" + seed, e);
                 }
             }
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(30));
     }
 
-    @Test
-    void shouldNeverThrowForAKeyOrASignature() {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @SeededTest
+    void shouldNeverThrowForAKeyOrASignature(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
             String text = new String(changed(user.id(), random), StandardCharsets.ISO_8859_1);

@@ -1,0 +1,21 @@
+package io.stanchion.chaos.cluster;
+
+import java.util.Map;
+
+/**
+ * How the nodes of a round are deployed, independently of its fault.
+ *
+ * @param tls whether the nodes connect to each other with mutual TLS
+ */
+public record ClusterVariant(boolean tls, JvmProfile jvm) {
+    public static final ClusterVariant PLAIN = new ClusterVariant(false, JvmProfile.SMALL);
+
+    /** Nodes in network namespaces always use TLS: a node refuses plain connections on other addresses than loopback. */
+    public ClusterVariant satisfying(ClusterNeeds needs) {
+        return new ClusterVariant(tls || needs.hasNetworks(), jvm);
+    }
+
+    ClusterPlan applyTo(ClusterPlan plan) {
+        return (tls ? plan.withTls() : plan).withEnvironment(Map.of("STANCHION_JVM_PROFILE", jvm.label()));
+    }
+}

@@ -1,0 +1,154 @@
+package io.stanchion.chaos.cluster;
+
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.testkit.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The launcher in a miniature checkout on a machine with 64 CPUs. Scripts stand in for Maven and for the JVM, which prints its options. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs cgroups")
+class LauncherTest {
+    private static final String BUILDING = "building the current sources";
+
+    @TempDir
+    private Path checkout;
+
+    @BeforeEach
+    void createCheckout() throws IOException {
+        Path real = Installation.launcher().getParent().getParent();
+        Files.createDirectories(checkout.resolve("deploy/bin"));
+        for (String script : new String[] {"bin/stanchion", "build"}) {
+            Files.copy(
+                    real.resolve(script),
+                    checkout.resolve("deploy").resolve(script),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        write("pom.xml", "");
+        write("node/src/main/Main.java", "");
+        program("nproc", "echo 64");
+        program("java", "echo \"$@\"");
+        program("mvn", """
+                echo '[INFO] Building node 0.1.0   [6/7]'
+                echo '[INFO] Compiling 12 source files'
+                mkdir -p chaos-tests/target/quick/stanchion-1/stanchion-1/lib
+                touch chaos-tests/target/quick/build.stamp""");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "max, max, -XX:+UseG1GC -XX:TieredStopAtLevel=4, 512m",
+        "400000, 8589934592, -XX:+UseG1GC -XX:TieredStopAtLevel=4, 512m",
+        "300000, 1073741824, -XX:+UseParallelGC -XX:TieredStopAtLevel=1, 256m",
+        "50000, 536870912, -XX:+UseParallelGC -XX:TieredStopAtLevel=1, 128m"
+    })
+    void shouldFitTheJvmIntoTheLimitsOfItsContainer(String quota, String bytes, String options, String size)
+            throws Exception {
+        limit(quota, bytes);
+        assertThat(launch(0, Map.of())).contains(options, "-Xmx" + size, "-XX:MaxDirectMemorySize=" + size);
+    }
+
+    @Test
+    void shouldPreferExplicitSettings() throws Exception {
+        limit("100000", "1073741824");
+        assertThat(launch(0, Map.of("STANCHION_JVM_PROFILE", "large", "STANCHION_HEAP", "400m")))
+                .contains("-XX:+UseG1GC", "-Xmx400m");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STANCHION_HEAP, 2g, the memory limit is 1024 MB",
+        "STANCHION_HEAP, 1.5Gi, write a size such as",
+        "STANCHION_JVM_PROFILE, fast, write small or large"
+    })
+    void shouldRefuseASettingThatCannotWork(String variable, String value, String remedy) throws Exception {
+        limit("max", "1073741824");
+        assertThat(launch(1, Map.of(variable, value))).contains(variable, remedy);
+    }
+
+    @Test
+    void shouldBuildOnlyWhenASourceWasChangedOrDeleted() throws Exception {
+        assertThat(launch(0, Map.of())).contains(BUILDING, "[6/7] node: compiling 12 files");
+
+        backdateEverything();
+        write("node/src/test/MainTest.java", "new");
+        assertThat(launch(0, Map.of())).doesNotContain(BUILDING);
+        write("node/src/main/Main.java", "changed");
+        assertThat(launch(0, Map.of("STANCHION_BUILD", "off"))).doesNotContain(BUILDING);
+        assertThat(launch(0, Map.of())).contains(BUILDING);
+
+        backdateEverything();
+        Files.delete(checkout.resolve("node/src/main/Main.java"));
+        assertThat(launch(0, Map.of())).contains(BUILDING);
+    }
+
+    @Test
+    void shouldNotStartTheOldProgramWhenTheBuildFails() throws Exception {
+        launch(0, Map.of());
+        backdateEverything();
+        write("pom.xml", "broken");
+        program("mvn", "echo '[ERROR] cannot parse'; exit 1");
+        assertThat(launch(1, Map.of()))
+                .contains("cannot parse", "the build failed")
+                .doesNotContain("-Xmx");
+    }
+
+    private String launch(int status, Map<String, String> variables) throws Exception {
+        ProcessBuilder command =
+                new ProcessBuilder(checkout.resolve("deploy/bin/stanchion").toString());
+        Map<String, String> environment = command.environment();
+        environment.keySet().removeIf(name -> name.startsWith("STANCHION_"));
+        environment.put("PATH", checkout.resolve("tools") + ":" + System.getenv("PATH"));
+        environment.put("STANCHION_JAVA", checkout.resolve("tools/java").toString());
+        environment.put("STANCHION_CGROUP", checkout.resolve("cgroup").toString());
+        environment.put("STANCHION_CACHE", "off");
+        environment.putAll(variables);
+        try (ChildProcess launcher = new ChildProcess(command)) {
+            return launcher.awaitExit(status, TIMEOUT);
+        }
+    }
+
+    /** In the format of the cgroup version that this machine uses. */
+    private void limit(String quota, String bytes) throws IOException {
+        if (Files.readString(Path.of("/proc/self/cgroup")).contains(":memory:")) {
+            write("cgroup/cpu/cpu.cfs_quota_us", quota.replace("max", "-1"));
+            write("cgroup/cpu/cpu.cfs_period_us", "100000");
+            write("cgroup/memory/memory.limit_in_bytes", bytes.replace("max", "9223372036854771712"));
+        } else {
+            write("cgroup/cpu.max", quota + " 100000");
+            write("cgroup/memory.max", bytes);
+        }
+    }
+
+    private void backdateEverything() throws IOException {
+        try (Stream<Path> files = Files.walk(checkout)) {
+            for (Path file : files.toList()) {
+                Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
+            }
+        }
+    }
+
+    private void program(String name, String script) throws IOException {
+        assertThat(write("tools/" + name, "#!/bin/sh\n" + script).toFile().setExecutable(true))
+                .isTrue();
+    }
+
+    private Path write(String name, String line) throws IOException {
+        Path file = checkout.resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, line + "\n");
+    }
+}

@@ -1,0 +1,50 @@
+package io.stanchion.chaos.profile;
+
+import io.stanchion.chaos.cluster.Installation;
+import io.stanchion.chaos.nemesis.Nemeses;
+import io.stanchion.chaos.nemesis.Nemesis;
+import io.stanchion.testkit.ChildProcess;
+import io.stanchion.testkit.Seeds;
+import io.stanchion.testkit.Soak;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs {@code stanchion chaos}. The reports are in {@code target/chaos-report}. */
+@Timeout(value = ChaosIT.SOAK_MINUTES + 1, unit = TimeUnit.MINUTES)
+class ChaosIT {
+    static final int SOAK_MINUTES = 180;
+
+    @TestFactory
+    Stream<DynamicTest> shouldFindNothingInTheFixedRounds() throws Exception {
+        run(Duration.ofMinutes(20), "ci");
+        return outcomes(Matrix.GATE.stream().map(RoundPlan::nemesis));
+    }
+
+    @Soak
+    @TestFactory
+    Stream<DynamicTest> shouldFindNothingUnderAnyFault() throws Exception {
+        run(Duration.ofMinutes(SOAK_MINUTES), "soak", "--seed", Long.toString(Seeds.fresh()));
+        return outcomes(Nemeses.all().stream());
+    }
+
+    private static void run(Duration timeout, String profile, String... options) throws Exception {
+        ProcessBuilder command = new ProcessBuilder(
+                Installation.launcher().toString(), "chaos", profile, "--report", "target/chaos-report/" + profile);
+        command.command().addAll(List.of(options));
+        try (ChildProcess chaos = new ChildProcess(command)) {
+            chaos.awaitExit(0, timeout);
+        }
+    }
+
+    /** The run leaves out the faults that this machine cannot inject. They are reported as skipped tests. */
+    private static Stream<DynamicTest> outcomes(Stream<Nemesis> nemeses) {
+        return nemeses.map(nemesis ->
+                DynamicTest.dynamicTest(nemesis.name(), () -> nemesis.obstacle().ifPresent(Assumptions::abort)));
+    }
+}

@@ -1,0 +1,54 @@
+package io.stanchion.testkit;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.opentest4j.TestAbortedException;
+
+/** Third-party programs that tests run. They are looked up in {@code PATH}; {@code .ci/install} installs all of them. */
+public enum ExternalProgram {
+    ACTIONLINT("actionlint"),
+    /** Chrome comes first: on Ubuntu, {@code chromium} is a snap, which cannot read the temporary directory. */
+    CHROMIUM("google-chrome", "chromium"),
+    HELM("helm"),
+    NATS_SERVER("nats-server"),
+    NATS_STREAMING_SERVER("nats-streaming-server"),
+    POSTGRES("postgres"),
+    PROMTOOL("promtool");
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+    private final List<String> names;
+
+    ExternalProgram(String... names) {
+        this.names = List.of(names);
+    }
+
+    /**
+     * Returns a command that runs this program.
+     *
+     * @throws TestAbortedException if the program is not installed, which skips the calling test
+     */
+    public ProcessBuilder command(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.add(0, locate(System.getenv().getOrDefault("PATH", "")).toString());
+        return new ProcessBuilder(command);
+    }
+
+    Path locate(String searchPath) {
+        return names.stream()
+                .flatMap(name ->
+                        Stream.of(searchPath.split(File.pathSeparator)).map(directory -> Path.of(directory, name)))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file) && !isOurLauncher(file))
+                .findFirst()
+                .orElseThrow(() ->
+                        new TestAbortedException(String.join(" or ", names) + " is not in PATH; see .ci/install"));
+    }
+
+    /** An installation of Stanchion also has an executable named nats-streaming-server. */
+    private boolean isOurLauncher(Path file) {
+        return this == NATS_STREAMING_SERVER && Files.exists(file.resolveSibling("stanchion"));
+    }
+}

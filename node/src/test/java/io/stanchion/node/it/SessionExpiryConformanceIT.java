@@ -1,0 +1,40 @@
+package io.stanchion.node.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Sessions that miss too many heartbeats. {@code OneNodeTest} asserts the exact count, with a manual clock. */
+class SessionExpiryConformanceIT extends ConformanceTestBase {
+    private static final int FAIL_COUNT = 3;
+
+    SessionExpiryConformanceIT() {
+        super(SilentClient.SETTINGS, "hb_fail_count: " + FAIL_COUNT);
+    }
+
+    /** Pings would hurry the heartbeats, so publishes ask whether the session lives. */
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("row 4")
+    void shouldCloseASessionOnlyAfterTooManyMisses(Way way) throws Exception {
+        RawSession answering = session(way);
+        SilentClient silent = SilentClient.connect(connection(way), unused());
+        RawSession session = silent.session();
+        silent.awaitMiss();
+        world().disturb(way);
+
+        String refusal = await().until(
+                        () -> session.stan()
+                                .publish(session.clientId(), "any", "x")
+                                .getError(),
+                        error -> !error.isEmpty());
+
+        assertThat(refusal).isEqualTo("stan: invalid publish request");
+        assertThat(silent.heartbeats()).hasSizeGreaterThan(FAIL_COUNT);
+        await().until(() -> !silent.isRegistered()); // a follower answers pings from its own replica
+        answering.publish("any", "lives");
+    }
+}
