@@ -200,7 +200,7 @@ final class Deliveries implements Outlet, InboxWatch.Listener {
 
     @Override
     public long endStock(long subscription) {
-        return runner.supplies().end(subscription);
+        return runner.endStock(subscription);
     }
 
     @Override

@@ -181,7 +181,35 @@ final class DeliveryRunner {
     void drop(long subscription) {
         parked.remove(subscription);
         crowded.remove(subscription);
-        supplies.end(subscription);
+        endStock(subscription);
+    }
+
+    /**
+     * Ends the stock of a subscription, and drops the queued first deliveries of its messages: the gateway may have delivered them, and only
+     * the stock kept them from being sent twice. Those that are not acknowledged stay pending, and are redelivered with the flag.
+     *
+     * @return the last message that was sent to the stock; 0 if there is none
+     */
+    long endStock(long subscription) {
+        long last = supplies.end(subscription);
+        dropFirstDeliveries(parked, subscription, last);
+        dropFirstDeliveries(crowded, subscription, last);
+        deliveries -= dropFirstDeliveries(backlogs, subscription, last);
+        return last;
+    }
+
+    /** Returns by how many deliveries the backlog has shrunk. */
+    private static int dropFirstDeliveries(Map<Long, Backlog> waiting, long subscription, long last) {
+        Backlog backlog = waiting.get(subscription);
+        if (backlog == null) {
+            return 0;
+        }
+        int before = backlog.size();
+        backlog.dropFirstDeliveriesUpTo(last);
+        if (backlog.isEmpty()) {
+            waiting.remove(subscription);
+        }
+        return before - backlog.size();
     }
 
     /** Drops all that waits for a subscription that is gone, although its client still listens. */
@@ -276,11 +304,8 @@ final class DeliveryRunner {
                 add(delivery);
                 return;
             }
-            List<Delivery> earlier = new ArrayList<>(owed);
-            earlier.set(0, first().from(next));
-            owed.clear();
             boolean isPlaced = false;
-            for (Delivery each : earlier) {
+            for (Delivery each : takeAll()) {
                 if (each.first() < delivery.first()) {
                     add(each.until(Math.min(each.last(), delivery.first() - 1)));
                 }
@@ -295,6 +320,24 @@ final class DeliveryRunner {
             if (!isPlaced) {
                 add(delivery);
             }
+        }
+
+        void dropFirstDeliveriesUpTo(long sequence) {
+            for (Delivery each : takeAll()) {
+                if (each.redeliveryCount() > 0 || each.first() > sequence) {
+                    add(each);
+                } else if (each.last() > sequence) {
+                    add(each.from(sequence + 1));
+                }
+            }
+        }
+
+        /** Removes and returns what is not sent yet. */
+        private List<Delivery> takeAll() {
+            List<Delivery> unsent = new ArrayList<>(owed);
+            unsent.set(0, first().from(next));
+            owed.clear();
+            return unsent;
         }
 
         /** All deliveries of a backlog go to one inbox. */

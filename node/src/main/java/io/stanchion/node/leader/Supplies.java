@@ -120,6 +120,10 @@ final class Supplies {
         }
         Supply supply = bySubscription.get(delivery.subscription());
         if (supply != null && nanoTime.getAsLong() - supply.sentNanos > LIFE_NANOS) {
+            if (first <= supply.givenUntil) {
+                return new Sent(
+                        Math.min(delivery.last(), supply.givenUntil), 0, 0); // delivered before the stock expired
+            }
             forget(supply);
             supply = null;
         }

@@ -165,6 +165,35 @@ class SuppliesTest {
     }
 
     @Test
+    void shouldNotRepeatAPrefetchedMessageWhenTheStockEndsWhileTheLeaderMayNotDeliver() {
+        acknowledgeBothWhileTheLeaderMayNotDeliver(31);
+
+        assertThat(lastFrame().getEnd()).isTrue();
+        assertThat(received).isEmpty();
+    }
+
+    @Test
+    void shouldNotRepeatAPrefetchedMessageWhenTheStockExpiresWhileTheLeaderMayNotDeliver() {
+        acknowledgeBothWhileTheLeaderMayNotDeliver(6);
+
+        assertThat(leader.stocked).hasSize(1);
+        assertThat(received).isEmpty();
+    }
+
+    /** The gateway delivers the second of two messages by itself. */
+    private void acknowledgeBothWhileTheLeaderMayNotDeliver(int seconds) {
+        store(2, 10);
+        leader.perform(subscribed(2, "ack"));
+        leader.isHeard = false;
+        leader.pass(LeaderFixture.SECOND);
+        acknowledge(1, lastFrame().getNumber(), 2);
+        acknowledge(2, 0, 0);
+        leader.pass(seconds * LeaderFixture.SECOND);
+        leader.isHeard = true;
+        leader.pass(LeaderFixture.SECOND);
+    }
+
+    @Test
     void shouldBeginAnotherStockWhenTheSubscriberHasReconnected() {
         store(6, 10);
         Interest second = leader.router.subscribe(Subject.of("second"), null, Scope.CLUSTER, message -> true);
