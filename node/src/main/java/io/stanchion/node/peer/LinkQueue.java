@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.Peer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,16 +16,28 @@ final class LinkQueue implements Peer.Path {
     /** Publishers that can wait are paused when the queue is fuller than this share of its limit. */
     private static final int ROOMY_SHARE = 8;
 
+    /** Peers send a keep-alive every second. gRPC takes ten seconds to close the connection to one that is frozen or cut off. */
+    static final long SILENT_NANOS_MAX = 1_500_000_000L;
+
     private final Queue<MessageLite> items = new ConcurrentLinkedQueue<>();
     private final AtomicLong bytes = new AtomicLong();
     private final long bytesMax;
     private final boolean takesPages;
+    private final LongSupplier nanoTime;
     private volatile boolean overflown;
+    private volatile long heardNanos;
 
     /** @param takesPages whether the peer's version can read several messages in one */
-    LinkQueue(long bytesMax, boolean takesPages) {
+    LinkQueue(long bytesMax, boolean takesPages, LongSupplier nanoTime) {
         this.bytesMax = bytesMax;
         this.takesPages = takesPages;
+        this.nanoTime = nanoTime;
+        this.heardNanos = nanoTime.getAsLong();
+    }
+
+    /** A frame of the peer has arrived. */
+    void onHeard() {
+        heardNanos = nanoTime.getAsLong();
     }
 
     boolean takesPages() {
@@ -46,9 +59,10 @@ final class LinkQueue implements Peer.Path {
         return true;
     }
 
+    /** Deliveries also wait while the peer is silent. If they were sent, they would count as failed and end as dead letters. */
     @Override
     public boolean hasRoom() {
-        return bytes() < bytesMax / ROOMY_SHARE;
+        return bytes() < bytesMax / ROOMY_SHARE && nanoTime.getAsLong() - heardNanos <= SILENT_NANOS_MAX;
     }
 
     boolean isOverflown() {

@@ -120,6 +120,14 @@ final class MeshLink implements AutoCloseable {
         run(this::retry);
     }
 
+    /** A frame has arrived on the peer's own stream. */
+    void onHeard() {
+        LinkQueue open = queue;
+        if (open != null) {
+            open.onHeard();
+        }
+    }
+
     /** Sends this node's time to the peer, unless the queue is busy. */
     void tellTime() {
         run(() -> {
@@ -281,7 +289,7 @@ final class MeshLink implements AutoCloseable {
         }
         retryMillis = RETRY_MILLIS_MIN;
         // From now on changes are queued. A change may also be part of the list below, which does no harm.
-        queue = new LinkQueue(queuedBytesMax, hello.getTakesPages());
+        queue = new LinkQueue(queuedBytesMax, hello.getTakesPages(), System::nanoTime);
         since = Instant.now();
         // They may have changed since this node said Hello, when there was no queue yet.
         answered.send(MeshFrame.newBuilder()

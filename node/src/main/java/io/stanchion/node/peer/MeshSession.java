@@ -32,6 +32,7 @@ final class MeshSession implements StreamObserver<MeshFrame> {
         if (frame.getFrameCase() == MeshFrame.FrameCase.HELLO) {
             onHello(frame.getHello());
         } else if (known != null) {
+            known.onHeard();
             onFrame(known, frame);
         }
     }

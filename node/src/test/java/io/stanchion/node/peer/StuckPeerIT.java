@@ -83,9 +83,13 @@ class StuckPeerIT {
 
     @Test
     void shouldTellThoseWhoCanWaitLongBeforeThePeerIsGivenUp() {
-        wantEverythingOfA();
+        StreamObserver<MeshFrame> frames = wantEverythingOfA();
         awaitThat(() -> a.mesh.isComplete() && a.hasInterest("flood"));
-        awaitThat(() -> fill() == 0); // at first the buffers of the stream take some more
+        // At first the buffers of the stream take some more.
+        awaitThat(() -> {
+            frames.onNext(MeshFrame.getDefaultInstance()); // the peer is stuck, not silent
+            return fill() == 0 && a.mesh.queuedBytes() >= QUEUED_BYTES_MAX / 8;
+        });
 
         assertThat(a.mesh.queuedBytes()).isLessThan(QUEUED_BYTES_MAX / 4);
         assertThat(a.mesh.isComplete()).isTrue();
@@ -101,7 +105,7 @@ class StuckPeerIT {
         return messages;
     }
 
-    private void wantEverythingOfA() {
+    private StreamObserver<MeshFrame> wantEverythingOfA() {
         StreamObserver<MeshFrame> calls = PeerGrpc.newStub(channels.to("a")).mesh(new StreamObserver<>() {
             @Override
             public void onNext(MeshReply reply) {}
@@ -122,6 +126,7 @@ class StuckPeerIT {
                                 .setCount(1))
                         .setComplete(true))
                 .build());
+        return calls;
     }
 
     /** Answers the hello, and asks for nothing more. */
