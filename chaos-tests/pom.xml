@@ -116,7 +116,7 @@
                 <!-- Deleted, not overwritten: running nodes keep their open files, and no outdated jar stays. -->
                 <delete file="${project.build.directory}/build.stamp"/>
                 <delete includeemptydirs="true">
-                  <fileset dir="${project.build.directory}" includes="stanchion-*/**"/>
+                  <fileset dir="${project.build.directory}" includes="stanchion-*/**,trimmed/**"/>
                 </delete>
                 <ant antfile="${project.basedir}/../deploy/archives.xml" target="trim">
                   <property name="trimmed" location="${project.build.directory}/trimmed"/>
@@ -151,6 +151,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${skipTests}</skip>
               <target>
                 <exec executable="${project.basedir}/../deploy/bin/stanchion" failonerror="false">
                   <arg value="prepare"/>

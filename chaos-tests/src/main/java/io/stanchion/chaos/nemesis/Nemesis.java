@@ -28,6 +28,11 @@ public interface Nemesis {
         return false;
     }
 
+    /** Whether client connections stall while they stay open. A node cannot tell that from a client that does not acknowledge. */
+    default boolean stallsClients() {
+        return needs().parts().contains(ClusterNeeds.Part.ROUGH_WIRES);
+    }
+
     /** Inflicts, holds, heals; returns when all nodes run again and should be able to become ready. */
     void strike(ProcessCluster cluster, RandomGenerator random, FaultLog faults) throws Exception;
 }

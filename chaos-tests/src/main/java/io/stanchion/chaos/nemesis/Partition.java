@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** Cuts between nodes, or between a node and the clients, for a while. */
-record Partition(String name, int nodes, Promise promise, Cut cut) implements Nemesis {
+record Partition(String name, int nodes, Promise promise, Cut cut, boolean stallsClients) implements Nemesis {
     private static final Duration LEADER_PATIENCE = Duration.ofSeconds(30);
     private static final long LEAST_MILLIS = 3_000;
     /** Clients of a node that is cut off see no error if that lasts less than 10 s, and they need some of it to come back. */
@@ -18,6 +18,11 @@ record Partition(String name, int nodes, Promise promise, Cut cut) implements Ne
     /** Cuts what this kind of partition cuts, and says in words what that was. */
     interface Cut {
         String inflict(NodeNetworks networks, NodeProcess leader, List<NodeProcess> followers);
+    }
+
+    /** A cut between nodes only. */
+    Partition(String name, int nodes, Promise promise, Cut cut) {
+        this(name, nodes, promise, cut, false);
     }
 
     static List<Nemesis> kinds() {
@@ -29,9 +34,9 @@ record Partition(String name, int nodes, Promise promise, Cut cut) implements Ne
                 new Partition("partition-leader-mute", 3, Promise.SHORT, Partition::leaderMute),
                 new Partition("partition-leader-deaf", 3, Promise.SHORT, Partition::leaderDeaf),
                 new Partition("partition-raft-only", 3, Promise.SHORT, Partition::raftOnly),
-                new Partition("partition-clients-from-leader", 3, Promise.SHORT, Partition::clientsFromLeader),
+                new Partition("partition-clients-from-leader", 3, Promise.SHORT, Partition::clientsFromLeader, true),
                 new Partition("partition-everyone", 3, Promise.LONG, Partition::everyone),
-                new Partition("slow-leader-network", 3, Promise.SHORT, Partition::slowLeader));
+                new Partition("slow-leader-network", 3, Promise.SHORT, Partition::slowLeader, true));
     }
 
     @Override

@@ -25,6 +25,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,6 +43,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class Chaos implements Callable<Integer> {
+    private static final Logger log = LoggerFactory.getLogger(Chaos.class);
     private static final int NOT_TRIED = 2;
 
     /** What to run. */
@@ -114,11 +117,15 @@ public final class Chaos implements Callable<Integer> {
             Ledger ledger = profile == Profile.LONG ? Ledger.open(folder) : Ledger.begin(folder);
             play(rounds(ledger).iterator(), ledger, out);
             Report report = reportOf(ledger);
+            Files.write(folder.resolve("report.md"), report.lines());
             report.lines().forEach(out::println);
             out.flush();
             return report.passed() ? 0 : 1;
-        } catch (ClusterException | IOException | ExecutionException e) {
+        } catch (ClusterException | IOException e) {
             commandLine().getErr().println("stanchion chaos: " + e.getMessage());
+            return NOT_TRIED;
+        } catch (ExecutionException e) {
+            log.error("a round could not be run", e.getCause());
             return NOT_TRIED;
         }
     }
@@ -141,7 +148,7 @@ public final class Chaos implements Callable<Integer> {
         return Duration.ofSeconds(seconds > 0 ? seconds : defaultSeconds);
     }
 
-    /** One round is under load at a time. The next one starts while it waits for its last timeouts, which needs no CPU time. */
+    /** One round is under load at a time. The next one starts during its final phase, which is mostly waiting for client timeouts. */
     private void play(Iterator<RoundPlan> rounds, Ledger ledger, PrintWriter out)
             throws IOException, InterruptedException, ExecutionException {
         Queue<Future<Verdict>> running = new ArrayDeque<>();
@@ -181,7 +188,7 @@ public final class Chaos implements Callable<Integer> {
             clear(verdict.settings().folder());
         }
         // After each round, so that an interrupted run leaves its findings.
-        Files.write(folder.resolve("report.md"), reportOf(ledger).lines());
+        Files.write(folder.resolve("report.md"), reportOf(ledger).interimLines());
     }
 
     private Report reportOf(Ledger ledger) {

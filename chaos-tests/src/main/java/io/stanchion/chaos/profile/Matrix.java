@@ -25,10 +25,14 @@ final class Matrix {
 
     /** The rounds of every build. A round that has failed in the soak is added here. */
     static final List<RoundPlan> GATE = List.of(
-            round("kill-leader", 1, 4, LARGE),
+            round("kill-leader", 1, 4, ClusterVariant.PLAIN),
             round("partition-leader", 2, 4, TLS),
             round("power-cut-all", 3, 4, ClusterVariant.PLAIN),
-            round("kill-minority-of-five", 4, 4, ClusterVariant.PLAIN));
+            round("kill-minority-of-five", 4, 4, ClusterVariant.PLAIN),
+            // Messages for the subscribers of a frozen node became dead letters.
+            round("pause-leader", 1990578931, 6, ClusterVariant.PLAIN),
+            // A subscriber with a window of one got prefetched messages twice, without the flag.
+            round("cpu-starvation-follower", 1068333466, 6, LARGE_TLS));
 
     private Matrix() {}
 

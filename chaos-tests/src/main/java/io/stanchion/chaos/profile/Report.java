@@ -32,8 +32,17 @@ final class Report {
     }
 
     List<String> lines() {
+        return lines(passed() ? "nothing found" : "FAILED");
+    }
+
+    /** For a run that has rounds left. */
+    List<String> interimLines() {
+        return lines("INCOMPLETE");
+    }
+
+    private List<String> lines(String outcome) {
         List<String> lines = new ArrayList<>();
-        lines.add("# Chaos report: " + (passed() ? "nothing found" : "FAILED"));
+        lines.add("# Chaos report: " + outcome);
         lines.add("");
         lines.add(Circumstances.inWords());
         lines.add("");

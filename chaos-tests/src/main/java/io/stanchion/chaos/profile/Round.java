@@ -58,7 +58,9 @@ final class Round {
     Verdict play() throws IOException, InterruptedException {
         try (HistoryWriter history = new HistoryWriter(settings.folder().resolve("judge" + History.SUFFIX), "judge");
                 ProcessCluster cluster = ProcessCluster.startFor(
-                        nemesis.needs().andSettings(Limits.OF_WORKLOAD.toConfig(), SubscriberPlan.DEAD_LETTERS),
+                        nemesis.needs()
+                                .andSettings(
+                                        Limits.OF_WORKLOAD.toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
                         settings.plan().variant())) {
             try {
                 strikeUnderLoad(cluster, history);
@@ -77,6 +79,11 @@ final class Round {
         } finally {
             loadEnded.countDown();
         }
+    }
+
+    /** As few as possible, so that a delivery that is counted wrongly shows. But their ack waits must outlast a stalled connection. */
+    private int deliveriesMax() {
+        return nemesis.stallsClients() ? 8 : 2;
     }
 
     /** Blocks until the clients were told to stop publishing, or the round has failed. Any thread. */

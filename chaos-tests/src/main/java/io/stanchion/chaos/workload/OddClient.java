@@ -24,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +58,6 @@ final class OddClient {
     private final HistoryWriter history;
     private final Random random;
     private final Map<String, Event> unanswered = new ConcurrentHashMap<>();
-    private final ReentrantLock sending = new ReentrantLock();
     private final AtomicBoolean polite = new AtomicBoolean();
     private long counter;
     private int tries;
@@ -239,20 +237,22 @@ final class OddClient {
     private void send(RawConnection connection, byte[] frame) throws IOException {
         int oddity = random.nextInt(100);
         int cut = random.nextInt(1, frame.length);
-        sending.lock(); // nothing of ours may come between the parts
+        if (oddity >= 20) {
+            connection.write(frame);
+            return;
+        }
+        // Nothing may come between the parts, or behind the first: it would complete the frame with other bytes.
+        connection.writeLock().lock();
         try {
-            if (oddity >= 20) {
-                connection.out().write(frame);
-                return;
-            }
             connection.out().write(frame, 0, cut);
             if (oddity == 0) {
+                connection.close();
                 throw new IOException("hung up in the middle of a frame");
             }
             pause(random.nextLong(1, HOLD_MOST_MILLIS));
             connection.out().write(frame, cut, frame.length - cut);
         } finally {
-            sending.unlock();
+            connection.writeLock().unlock();
         }
     }
 
@@ -262,7 +262,7 @@ final class OddClient {
             while (true) {
                 RawMessage message = connection.next();
                 if (message.sid() == HEARTBEAT_SID) {
-                    write(connection, RawConnection.frame(message.reply(), "", new byte[0]));
+                    connection.write(RawConnection.frame(message.reply(), "", new byte[0]));
                 } else if (message.sid() == ACK_SID) {
                     settle(PubAck.parseFrom(message.payload()));
                 } else if (message.sid() == MESSAGE_SID) {
@@ -301,21 +301,12 @@ final class OddClient {
                 .setSequence(message.getSequence())
                 .build()
                 .toByteArray();
-        write(connection, RawConnection.frame(open.ackInbox, "", ack));
+        connection.write(RawConnection.frame(open.ackInbox, "", ack));
     }
 
     private static long redeliveryCountOf(MsgProto message) {
         return message.getUnknownFields().getField(REDELIVERY_COUNT_FIELD).getVarintList().stream()
                 .reduce(0L, (former, last) -> last);
-    }
-
-    private void write(RawConnection connection, byte[] frame) throws IOException {
-        sending.lock();
-        try {
-            connection.out().write(frame);
-        } finally {
-            sending.unlock();
-        }
     }
 
     /** What was sent before, and not answered, may have arrived, or not. */

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The least that can speak the streaming protocol: a blocking socket, no threads, no buffers but its own. It shows what the server can do
@@ -25,6 +27,7 @@ public final class RawConnection implements AutoCloseable {
     private final Socket socket = new Socket();
     private final BufferedInputStream in;
     private final OutputStream out;
+    private final Lock writeLock = new ReentrantLock();
     private int payloadBytes;
     private String session = "";
     private String closeSubject = "";
@@ -160,7 +163,21 @@ public final class RawConnection implements AutoCloseable {
     }
 
     void write(String text) throws IOException {
-        out.write(text.getBytes(US_ASCII));
+        write(text.getBytes(US_ASCII));
+    }
+
+    void write(byte[] frame) throws IOException {
+        writeLock.lock();
+        try {
+            out.write(frame);
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
+    /** To be held while a frame is written in parts. The reading thread takes it to answer a PING. */
+    Lock writeLock() {
+        return writeLock;
     }
 
     @Override

@@ -32,14 +32,16 @@ public record SubscriberPlan(
         TIME
     }
 
-    /** Lets the nodes set aside what {@link #refuses} is about, for their configuration. */
-    public static final String DEAD_LETTERS = "dead_letters: [{ durable: \"picky\", max_deliveries: 2 }]";
-
     static final String PICKY = "picky";
     private static final int REFUSED_PART = 25;
 
     public static final long FIRST_SEQUENCE = 10;
     public static final Duration TIME_DELTA = Duration.ofSeconds(2);
+
+    /** The setting with which nodes turn the messages that a subscriber {@link #refuses} into dead letters. */
+    public static String deadLetters(int deliveriesMax) {
+        return "dead_letters: [{ durable: " + PICKY + ", max_deliveries: " + deliveriesMax + " }]";
+    }
 
     /** Whether this subscriber never acknowledges the message, however often it comes. */
     public boolean refuses(long sequence) {

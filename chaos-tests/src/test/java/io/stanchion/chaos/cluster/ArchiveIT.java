@@ -16,12 +16,14 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The archives of a release, as users unpack them. */
+@EnabledIfSystemProperty(named = "archives", matches = "host|all", disabledReason = "this build packs no archive")
 class ArchiveIT {
     private static final Path BUILT = Path.of("target").toAbsolutePath();
     private static final long BYTES_MAX = 60_000_000;

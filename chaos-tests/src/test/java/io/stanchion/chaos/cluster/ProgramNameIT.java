@@ -151,20 +151,15 @@ class ProgramNameIT {
         server.awaitLine("Streaming Server is ready");
         CountDownLatch received = new CountDownLatch(1);
         try (StreamingConnection client = connect(port, "orders")) {
-            Subscription subscription = client.subscribe("foo", message -> received.countDown());
+            Subscription subscription = client.subscribe(
+                    "foo", message -> received.countDown(), options().build());
             client.publish("foo", new byte[] {1});
             assertThat(received.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             server.awaitLine("Processing ack for subid=");
             subscription.unsubscribe();
-            client.subscribe(
-                            "foo",
-                            message -> {},
-                            new SubscriptionOptions.Builder().durableName("dur").build())
+            client.subscribe("foo", message -> {}, options().durableName("dur").build())
                     .close(false);
-            client.subscribe(
-                    "foo",
-                    message -> {},
-                    new SubscriptionOptions.Builder().durableName("dur").build());
+            client.subscribe("foo", message -> {}, options().durableName("dur").build());
         }
         server.awaitLine("Closed (Inbox=");
 
@@ -202,10 +197,14 @@ class ProgramNameIT {
         server.awaitLine("Streaming Server is ready");
         CountDownLatch received = new CountDownLatch(1);
         try (StreamingConnection client = connect(port, "orders")) {
-            client.subscribe("foo", message -> received.countDown());
+            client.subscribe("foo", message -> received.countDown(), options().build());
             client.publish("foo", new byte[] {1});
             assertThat(received.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
+    }
+
+    private static SubscriptionOptions.Builder options() {
+        return new SubscriptionOptions.Builder().subscriptionTimeout(TIMEOUT);
     }
 
     private static StreamingConnection connect(String port, String clusterId) throws Exception {
@@ -213,6 +212,7 @@ class ProgramNameIT {
                 .natsUrl("nats://127.0.0.1:" + port)
                 .clusterId(clusterId)
                 .clientId("me")
+                .connectWait(TIMEOUT)
                 .build();
         return new StreamingConnectionFactory(options).createConnection();
     }

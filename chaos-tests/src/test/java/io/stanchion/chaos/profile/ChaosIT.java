@@ -1,13 +1,17 @@
 package io.stanchion.chaos.profile;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.stanchion.chaos.cluster.Installation;
 import io.stanchion.chaos.nemesis.Nemeses;
 import io.stanchion.chaos.nemesis.Nemesis;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Seeds;
 import io.stanchion.testkit.Soak;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -22,29 +26,34 @@ class ChaosIT {
 
     @TestFactory
     Stream<DynamicTest> shouldFindNothingInTheFixedRounds() throws Exception {
-        run(Duration.ofMinutes(20), "ci");
-        return outcomes(Matrix.GATE.stream().map(RoundPlan::nemesis));
+        Ledger ledger = run(Duration.ofMinutes(20), "ci");
+        return outcomes(ledger, Matrix.GATE.stream().map(RoundPlan::nemesis));
     }
 
     @Soak
     @TestFactory
     Stream<DynamicTest> shouldFindNothingUnderAnyFault() throws Exception {
-        run(Duration.ofMinutes(SOAK_MINUTES), "soak", "--seed", Long.toString(Seeds.fresh()));
-        return outcomes(Nemeses.all().stream());
+        Ledger ledger = run(Duration.ofMinutes(SOAK_MINUTES), "soak", "--seed", Long.toString(Seeds.fresh()));
+        return outcomes(ledger, Nemeses.all().stream());
     }
 
-    private static void run(Duration timeout, String profile, String... options) throws Exception {
-        ProcessBuilder command = new ProcessBuilder(
-                Installation.launcher().toString(), "chaos", profile, "--report", "target/chaos-report/" + profile);
+    private static Ledger run(Duration timeout, String profile, String... options) throws Exception {
+        Path report = Path.of("target", "chaos-report", profile);
+        ProcessBuilder command =
+                new ProcessBuilder(Installation.launcher().toString(), "chaos", profile, "--report", report.toString());
         command.command().addAll(List.of(options));
         try (ChildProcess chaos = new ChildProcess(command)) {
             chaos.awaitExit(0, timeout);
         }
+        return Ledger.open(report);
     }
 
     /** The run leaves out the faults that this machine cannot inject. They are reported as skipped tests. */
-    private static Stream<DynamicTest> outcomes(Stream<Nemesis> nemeses) {
-        return nemeses.map(nemesis ->
-                DynamicTest.dynamicTest(nemesis.name(), () -> nemesis.obstacle().ifPresent(Assumptions::abort)));
+    private static Stream<DynamicTest> outcomes(Ledger ledger, Stream<Nemesis> nemeses) {
+        return nemeses.map(Nemesis::name)
+                .map(name -> DynamicTest.dynamicTest(name, () -> {
+                    Optional.ofNullable(ledger.skipped().get(name)).ifPresent(Assumptions::abort);
+                    assertThat(ledger.roundsOf(name)).isPositive();
+                }));
     }
 }
