@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
@@ -16,8 +17,15 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 
 /** Who may know whom. The rules are those of ARCHITECTURE.md; this module sees every production class. */
-@AnalyzeClasses(packages = "io.stanchion", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.stanchion", importOptions = ArchitectureTest.ProductionCode.class)
 class ArchitectureTest {
+    static final class ProductionCode implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/test-classes/") && !location.contains("/io/stanchion/testkit/");
+        }
+    }
+
     private static final String[] PURE = {
         "io.stanchion.raftsm.command..",
         "io.stanchion.raftsm.model..",

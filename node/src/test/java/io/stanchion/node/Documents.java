@@ -18,10 +18,23 @@ public final class Documents {
 
     /** All pages, except for those that builds leave behind. */
     public static List<Path> pages() {
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            return files.filter(file -> file.toString().endsWith(".md"))
-                    .filter(file -> !ROOT.relativize(file).toString().matches("(.*/)?(target|\\..*)/.*"))
-                    .toList();
+        return files(".*\\.md");
+    }
+
+    /** The files whose path from the root matches. Build output and hidden directories are not entered: they change during the tests. */
+    static List<Path> files(String regex) {
+        return filesBelow(ROOT)
+                .filter(file -> ROOT.relativize(file).toString().matches(regex))
+                .toList();
+    }
+
+    private static Stream<Path> filesBelow(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries
+                    .filter(entry -> !entry.getFileName().toString().matches("target|chaos-report|\\..*"))
+                    .flatMap(entry -> Files.isDirectory(entry) ? filesBelow(entry) : Stream.of(entry))
+                    .toList()
+                    .stream();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -37,18 +50,11 @@ public final class Documents {
 
     /** The sources of the program and of its launcher, with texts that are broken over several lines in one piece. */
     public static String programText() {
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            return Stream.concat(
-                            files.filter(
-                                    file -> ROOT.relativize(file).toString().matches("[a-z-]+/src/main/.*\\.java")),
-                            Stream.of(ROOT.resolve("deploy/bin/stanchion")))
-                    .map(Documents::text)
-                    .collect(Collectors.joining("\n"))
-                    .replaceAll("\"\\s*\\+ \"", "")
-                    .replace("\\\"", "\"");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return files("[a-z-]+/src/main/.*\\.java|deploy/bin/stanchion").stream()
+                .map(Documents::text)
+                .collect(Collectors.joining("\n"))
+                .replaceAll("\"\\s*\\+ \"", "")
+                .replace("\\\"", "\"");
     }
 
     /** What stands between fences, block by block. */

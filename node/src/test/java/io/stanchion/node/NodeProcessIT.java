@@ -85,26 +85,28 @@ class NodeProcessIT {
         NodeConfig with = config(port, "account: SHOP, more_accounts: BILLING");
         try (Running running = new Running(without);
                 Connection bob = Nats.connect(new Options.Builder()
+                        .connectionTimeout(TIMEOUT)
                         .server("nats://127.0.0.1:" + port)
                         .userInfo("bob", "pw")
                         .build())) {
-            assertThatThrownBy(() -> openSession(bob)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> openSession(bob, Duration.ofSeconds(2))).isInstanceOf(IOException.class);
             running.config.set(with);
             assertThat(running.process.get().reload()).isEmpty();
-            openSession(bob).close();
+            openSession(bob, TIMEOUT).close();
             running.config.set(without);
             assertThat(running.process.get().reload()).isEmpty();
-            openSession(bob).close();
+            openSession(bob, TIMEOUT).close();
         }
     }
 
-    private static StreamingConnection openSession(Connection through) throws IOException, InterruptedException {
+    private static StreamingConnection openSession(Connection through, Duration timeout)
+            throws IOException, InterruptedException {
         return NatsStreaming.connect(
                 "restart-test",
                 "client",
                 new io.nats.streaming.Options.Builder()
                         .natsConn(through)
-                        .connectWait(Duration.ofSeconds(2))
+                        .connectWait(timeout)
                         .build());
     }
 

@@ -21,7 +21,7 @@ class TidyTest {
     private static final int LONGEST_METHOD = 60;
 
     private static final Path ROOT = Documents.ROOT;
-    private static final List<Path> SOURCES = findSources();
+    private static final List<Path> SOURCES = Documents.files("([a-z-]+/){1,2}src/.*\\.java");
 
     private static final List<Rule> RULES = List.of(
             new Rule("FIX" + "ME", ".*", "finish it, or file an issue and write TODO with its number"),
@@ -159,16 +159,6 @@ class TidyTest {
 
     private static Stream<Path> sources() {
         return SOURCES.stream();
-    }
-
-    private static List<Path> findSources() {
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            return files.filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> name(file).matches("([a-z-]+/){1,2}src/.*"))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static String name(Path file) {

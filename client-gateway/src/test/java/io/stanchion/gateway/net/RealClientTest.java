@@ -198,8 +198,10 @@ class RealClientTest {
     }
 
     private Connection connect(Options.Builder options) throws Exception {
-        Connection connection =
-                Nats.connect(options.server("nats://127.0.0.1:" + server.port()).build());
+        Connection connection = Nats.connect(options.server("nats://127.0.0.1:" + server.port())
+                .connectionTimeout(TIMEOUT)
+                .requestCleanupInterval(Duration.ofHours(1)) // the library must not cancel a request by itself
+                .build());
         connections.add(connection);
         return connection;
     }

@@ -106,6 +106,7 @@ class TokenLoginTest {
         String file = "-----BEGIN NATS USER JWT-----\n" + jwt + "\n------END NATS USER JWT------\n\n"
                 + "-----BEGIN USER NKEY SEED-----\n" + owner.seed() + "\n------END USER NKEY SEED------\n";
         return Options.builder()
+                .connectionTimeout(TIMEOUT)
                 .server("nats://127.0.0.1:" + port)
                 .noReconnect()
                 .authHandler(Nats.staticCredentials(file.getBytes(StandardCharsets.UTF_8)))
@@ -159,15 +160,28 @@ class TokenLoginTest {
 
     @Test
     void shouldTellTheClientWhenItsTimeIsOver() throws Exception {
-        long soon = Instant.now().getEpochSecond() + 2;
+        int lifetimeSeconds = 2;
+        while (!logInAndExpire(lifetimeSeconds)) {
+            lifetimeSeconds *= 2;
+        }
+    }
+
+    /** Returns false if the token had expired before the login was answered. */
+    private boolean logInAndExpire(int lifetimeSeconds) throws Exception {
+        long soon = Instant.now().getEpochSecond() + lifetimeSeconds;
         String jwt = account.issue(user.id(), "'exp':" + soon, "'type':'user','version':2,'bearer_token':true," + FREE);
         try (RawClient client = new RawClient(server.port())) {
             client.say("CONNECT {\"verbose\":false,\"jwt\":\"" + jwt + "\"}\r\nPING\r\n");
 
-            assertThat(client.readLine()).isEqualTo("PONG");
+            String answer = client.readLine();
+            if (Instant.now().getEpochSecond() >= soon) {
+                return false;
+            }
+            assertThat(answer).isEqualTo("PONG");
             assertThat(client.readLine()).isEqualTo("-ERR 'User Authentication Expired'");
             assertThat(client.readLine()).isNull();
             assertThat(Instant.now()).isAfterOrEqualTo(Instant.ofEpochSecond(soon));
+            return true;
         }
     }
 

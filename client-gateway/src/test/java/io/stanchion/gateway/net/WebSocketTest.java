@@ -96,7 +96,7 @@ class WebSocketTest {
     void shouldServeWebSocketsAndPlainClientsAlike() throws Exception {
         start(Logins.OPEN);
         try (Connection web = Nats.connect(options("ws").build());
-                Connection plain = Nats.connect("nats://localhost:" + server.port())) {
+                Connection plain = connectPlain()) {
             assertServed(web, plain);
             assertThat(server.connections().open())
                     .extracting(ConnectionFacts::type)
@@ -142,7 +142,7 @@ class WebSocketTest {
         start(Logins.OPEN, tls, HandshakeRules.DEFAULTS);
         Options options = options("wss").sslContext(keys.serverFor(keys)).build();
         try (Connection web = Nats.connect(options);
-                Connection plain = Nats.connect("nats://localhost:" + server.port())) {
+                Connection plain = connectPlain()) {
             assertServed(web, plain);
             assertThat(server.connections().open())
                     .filteredOn(connection -> connection.type() == ConnectionType.WEBSOCKET)
@@ -253,5 +253,12 @@ class WebSocketTest {
                 new Socket(InetAddress.getLoopbackAddress(), server.webSocket().port());
         socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
+    }
+
+    private Connection connectPlain() throws Exception {
+        return Nats.connect(Options.builder()
+                .server("nats://localhost:" + server.port())
+                .connectionTimeout(TIMEOUT)
+                .build());
     }
 }

@@ -107,22 +107,22 @@ class AccountsIT {
     /** As with nats-streaming-server, which would be the client bob of its NATS server here. */
     @Test
     void shouldServeStreamingInOneAccount() throws Exception {
-        StreamingConnection session = open(connect("bob", 0));
+        StreamingConnection session = open(connect("bob", 0), TIMEOUT);
         Received received = new Received();
         session.subscribe("channel", received, options().build());
         session.publish("channel", text("hello"));
         received.awaitTexts("hello");
 
-        assertThatThrownBy(() -> open(connect("ann", 0))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> open(connect("ann", 0), Duration.ofSeconds(2))).isInstanceOf(IOException.class);
     }
 
-    private StreamingConnection open(Connection through) throws IOException, InterruptedException {
+    private StreamingConnection open(Connection through, Duration timeout) throws IOException, InterruptedException {
         StreamingConnection session = NatsStreaming.connect(
                 cluster.clusterId(),
                 "client",
                 new io.nats.streaming.Options.Builder()
                         .natsConn(through)
-                        .connectWait(Duration.ofSeconds(2))
+                        .connectWait(timeout)
                         .build());
         opened.add(0, session);
         return session;

@@ -131,7 +131,7 @@ class ExternalNatsIT {
 
     @Test
     void shouldGoOnWhenNatsWasAway() throws Exception {
-        StreamingConnection session = nats.open(single.clusterId(), "patient", nats.connect(), Duration.ofSeconds(2));
+        StreamingConnection session = open("patient");
         Received received = subscribe(session, "orders", options());
         publish(session, "orders", "1");
         received.awaitTexts("1");

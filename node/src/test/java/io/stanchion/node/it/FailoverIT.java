@@ -84,6 +84,7 @@ class FailoverIT {
         received.awaitTexts("1");
 
         follower.stopAbruptly();
+        StanClients.awaitReconnect(session, follower);
 
         ClusterTestBase.publish(session, "moving", "2", "3");
         await().until(() -> received.texts().containsAll(List.of("1", "2", "3")));

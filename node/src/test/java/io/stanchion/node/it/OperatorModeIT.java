@@ -1,6 +1,7 @@
 package io.stanchion.node.it;
 
 import static io.stanchion.node.it.ClusterTestBase.options;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.AuthenticationException;
@@ -37,6 +38,7 @@ class OperatorModeIT {
 
     private Connection connect(TestOperator issuer) throws IOException, InterruptedException, GeneralSecurityException {
         return Nats.connect(new Options.Builder()
+                .connectionTimeout(TIMEOUT)
                 .server("nats://127.0.0.1:" + node.nodes().get(0).clientPort())
                 .authHandler(Nats.staticCredentials(issuer.credentials()))
                 .build());
@@ -49,6 +51,7 @@ class OperatorModeIT {
                         node.clusterId(),
                         "client",
                         new io.nats.streaming.Options.Builder()
+                                .connectWait(TIMEOUT)
                                 .natsConn(connection)
                                 .build())) {
             Received received = new Received();

@@ -30,6 +30,8 @@ import org.apache.logging.log4j.core.appender.AbstractAppender;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.Property;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
 
 /**
  * Somebody who reaches the two ports for nodes, and has no key, opens thousands of connections and sends what could hurt. Clients must notice
@@ -58,6 +60,15 @@ class PortAttackIT {
         @Override
         public void append(LogEvent event) {
             written.add(event.getLevel() + " " + event.getMessage().getFormattedMessage());
+        }
+    }
+
+    @BeforeEach
+    void requireSecondLoopbackAddress() {
+        try (Socket probe = new Socket()) {
+            probe.bind(ELSEWHERE);
+        } catch (IOException e) {
+            Assumptions.abort("cannot bind to 127.0.0.2: " + e.getMessage());
         }
     }
 

@@ -66,18 +66,29 @@ class PublishSubscribeIT extends ClusterTestBase {
     @ParameterizedTest
     @EnumSource
     void shouldStartAtATime(Through through) throws Exception {
-        String channel = "time-" + through;
         StreamingConnection session = open("time-" + through, through);
+        Duration gap = Duration.ofMillis(100);
+        while (!startAtATime(session, "time-" + through + gap.toMillis(), gap)) {
+            gap = gap.multipliedBy(4);
+        }
+    }
+
+    /** A start time travels as a delta, so the latency of the request shifts it. Returns false, unjudged, if that exceeds the gap. */
+    private boolean startAtATime(StreamingConnection session, String channel, Duration gap) throws Exception {
         Received all = subscribe(session, channel, options().deliverAllAvailable());
         publish(session, channel, "1", "2");
         all.awaitCount(2);
         // Messages that were stored in one batch share their timestamp, so the third must be later than the second.
         Instant later =
                 Instant.ofEpochSecond(0, all.all().get(1).getTimestamp()).plusMillis(30);
-        await().until(() -> Instant.now().isAfter(later.plusMillis(30)));
+        await().until(() -> Instant.now().isAfter(later.plus(gap).plusMillis(30)));
         publish(session, channel, "3");
 
+        long asked = System.nanoTime();
         Received recent = subscribe(session, channel, options().startAtTime(later));
+        if (System.nanoTime() - asked > gap.toNanos()) {
+            return false;
+        }
         Received everything = subscribe(session, channel, options().startAtTimeDelta(Duration.ofHours(1)));
         Received future =
                 subscribe(session, channel, options().startAtTime(Instant.now().plusSeconds(60)));
@@ -86,6 +97,7 @@ class PublishSubscribeIT extends ClusterTestBase {
         recent.awaitTexts("3", "4");
         everything.awaitTexts("1", "2", "3", "4");
         future.awaitTexts("4");
+        return true;
     }
 
     @ParameterizedTest

@@ -1,10 +1,12 @@
 package io.stanchion.node.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.stanchion.proto.stan.Ack;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.StartPosition;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -127,5 +129,18 @@ class RedeliveryConformanceIT extends ConformanceTestBase {
         session.publish(channel, "3");
         subscription.awaitNew("3");
         subscription.awaitRedelivered("3");
+    }
+
+    @Soak
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEADER_LOST")
+    void shouldRedeliverSoonAfterTheAckWait(Way way) throws Exception {
+        String channel = unused();
+        RawSession session = session(way);
+        session.publish(channel, "1");
+        RawSubscription subscription = subscribe(session, channel, 1024);
+        subscription.awaitNew("1");
+
+        assertTimeout(Duration.ofMillis(3L * 4 * WAIT_MILLIS), () -> subscription.awaitRedelivered("1", "1", "1", "1"));
     }
 }

@@ -50,7 +50,8 @@ class RedeliveryIT extends ClusterTestBase {
 
         // The witness has seen all five on the same connection, so the other would have seen a fourth by now.
         witness.awaitTexts("1", "2", "3", "4", "5");
-        received.awaitTexts("1", "2", "3");
+        received.awaitCount(3);
+        assertThat(received.texts()).containsExactly("1", "2", "3");
         received.all().get(0).ack();
         received.awaitTexts("1", "2", "3", "4");
         List<Message> seen = received.all();
@@ -76,7 +77,7 @@ class RedeliveryIT extends ClusterTestBase {
                         .deliverAllAvailable()
                         .build());
         publish(session, channel, "1");
-        silent.awaitTexts("1");
+        silent.awaitCount(1);
         Received eager = new Received();
         session.subscribe(channel, "g", eager, options().build());
 

@@ -11,6 +11,7 @@ import io.stanchion.proto.stan.ConnectResponse;
 import io.stanchion.proto.stan.Ping;
 import io.stanchion.proto.stan.PingResponse;
 import io.stanchion.proto.stan.StartPosition;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +92,8 @@ class SessionConformanceIT extends ConformanceTestBase {
         assertThat(winners).isOne();
     }
 
-    /** The losers must not have to wait for the verdict on the winner. */
+    /** The losers must not have to wait for the verdict on the winner, which takes half a second. */
+    @Soak
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEADER_LOST")
     @DisplayName("row 3: the others fail fast")
@@ -105,6 +107,7 @@ class SessionConformanceIT extends ConformanceTestBase {
         BlockingQueue<RawMessage> first = send(stan, name, "first");
         RawNatsClient.take(asked, "the duplicate check");
         assertThat(connect(stan, name, "second").getError()).isEqualTo(DUPLICATE);
+        session(connection(way), unused()); // another ID does not wait either
         assertThat(first).as("the first is still waiting").isEmpty();
         assertThat(ConnectResponse.parseFrom(
                                 RawNatsClient.take(first, "a verdict").payload())

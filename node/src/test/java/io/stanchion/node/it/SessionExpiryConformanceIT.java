@@ -3,6 +3,7 @@ package io.stanchion.node.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.testkit.Soak;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,10 +23,26 @@ class SessionExpiryConformanceIT extends ConformanceTestBase {
     void shouldCloseASessionOnlyAfterTooManyMisses(Way way) throws Exception {
         RawSession answering = session(way);
         SilentClient silent = SilentClient.connect(connection(way), unused());
-        RawSession session = silent.session();
         silent.awaitMiss();
         world().disturb(way);
 
+        awaitClosed(silent.session());
+        assertThat(silent.heartbeats()).hasSizeGreaterThan(FAIL_COUNT);
+        await().until(() -> !silent.isRegistered()); // a follower answers pings from its own replica
+        answering.publish("any", "lives");
+    }
+
+    /** Holds only if the log answers within a heartbeat interval. */
+    @Soak
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEADER_LOST")
+    void shouldCloseASessionWithTheMissThatIsOneTooMany(Way way) throws Exception {
+        SilentClient silent = SilentClient.connect(connection(way), unused());
+        awaitClosed(silent.session());
+        assertThat(silent.heartbeats()).hasSize(FAIL_COUNT + 1);
+    }
+
+    private static void awaitClosed(RawSession session) {
         String refusal = await().until(
                         () -> session.stan()
                                 .publish(session.clientId(), "any", "x")
@@ -33,8 +50,5 @@ class SessionExpiryConformanceIT extends ConformanceTestBase {
                         error -> !error.isEmpty());
 
         assertThat(refusal).isEqualTo("stan: invalid publish request");
-        assertThat(silent.heartbeats()).hasSizeGreaterThan(FAIL_COUNT);
-        await().until(() -> !silent.isRegistered()); // a follower answers pings from its own replica
-        answering.publish("any", "lives");
     }
 }

@@ -1,6 +1,7 @@
 package io.stanchion.node.it;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.Nats;
@@ -66,6 +67,13 @@ final class StanClients implements AutoCloseable {
                 .build());
         connections.add(nats);
         return nats;
+    }
+
+    /** Waits until the session has left a node that was stopped. A publish on the broken connection would never be answered. */
+    static void awaitReconnect(StreamingConnection session, TestNode stopped) {
+        Connection nats = session.getNatsConnection();
+        await().until(() -> nats.getServerInfo().getPort() != stopped.clientPort()
+                && nats.getStatus() == Connection.Status.CONNECTED);
     }
 
     @Override

@@ -53,10 +53,13 @@ class StreamingAccountsIT {
 
     private static Received subscribe(StreamingConnection session) throws Exception {
         Received received = new Received();
-        SubscriptionOptions durable =
-                options().durableName("worker").deliverAllAvailable().build();
+        SubscriptionOptions durable = durable().build();
         session.subscribe("orders", received, durable);
         return received;
+    }
+
+    private static SubscriptionOptions.Builder durable() {
+        return options().durableName("worker").deliverAllAvailable();
     }
 
     private static void publish(StreamingConnection session, String... texts) throws Exception {
@@ -71,13 +74,15 @@ class StreamingAccountsIT {
         StreamingConnection ofShop = shop.open("client", cluster.awaitFollower());
         StreamingConnection ofBilling = billing.open("client", leader);
         Received inShop = subscribe(ofShop);
-        Received inBilling = subscribe(ofBilling);
+        Received inBilling =
+                ClusterTestBase.subscribe(ofBilling, "orders", durable().manualAcks());
         publish(ofShop, "s1", "s2");
         publish(ofBilling, "b1");
         inShop.awaitTexts("s1", "s2");
         inBilling.awaitTexts("b1");
 
         assertThat(cluster.stopLeader()).isSameAs(leader);
+        StanClients.awaitReconnect(ofBilling, leader);
         publish(ofBilling, "b2", "b3");
         publish(ofShop, "s3");
         inShop.awaitTextsOnceOrMore("s1", "s2", "s3");
@@ -85,6 +90,7 @@ class StreamingAccountsIT {
         assertThat(inShop.sequences()).contains(1L, 2L, 3L);
         assertThat(inBilling.sequences()).contains(1L, 2L, 3L);
 
+        inBilling.ackAll();
         ofBilling.close();
         publish(ofShop, "s4");
         await().untilAsserted(() -> assertThat(inShop.texts()).endsWith("s4"));

@@ -17,6 +17,7 @@ import io.stanchion.gateway.security.TlsSettings;
 import io.stanchion.gateway.security.TlsSettings.ClientCertificate;
 import io.stanchion.gateway.security.User;
 import io.stanchion.proto.operate.OperatorReply;
+import io.stanchion.raftsm.model.ReplicaView;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -203,6 +204,13 @@ class MonitorServerTest {
     void shouldAnswerProbesWhileManyScrapesHang() throws Exception {
         CountDownLatch read = new CountDownLatch(1);
         MonitorServer server = start(HOST, -1, new HealthyNode() {
+            // Both block, because the registry asks its collectors in an order that differs from run to run.
+            @Override
+            public ReplicaView replica() {
+                await(read);
+                throw new UnsupportedOperationException("long enough");
+            }
+
             @Override
             public GatewayMetrics gateway() {
                 await(read);
@@ -216,9 +224,9 @@ class MonitorServerTest {
             scrapes.add(client);
         }
         // One is being answered and eight wait. The server may read the requests in another order than they were sent.
-        Awaitility.await().until(() -> {
+        Awaitility.await().untilAsserted(() -> {
             scrapes.removeIf(MonitorServerTest::isClosed);
-            return scrapes.size() == 9;
+            assertThat(scrapes).hasSize(9);
         });
         assertThat(ask(server, "GET /livez HTTP/1.0\r\n\r\n")).contains(" 200 OK");
         assertThat(healthStatus(server)).isEqualTo(200);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class HelpedThreadTest {
-    private static final long A_MINUTE = TimeUnit.MINUTES.toNanos(1);
+    private static final long AN_HOUR = TimeUnit.HOURS.toNanos(1);
 
     private final Counting work = new Counting();
     private final AtomicReference<Throwable> fault = new AtomicReference<>();
@@ -39,7 +39,7 @@ class HelpedThreadTest {
 
         @Override
         public long restNanos() {
-            return pieces.isEmpty() ? A_MINUTE : 0;
+            return pieces.isEmpty() ? AN_HOUR : 0;
         }
     }
 

@@ -117,6 +117,7 @@ class SystemServicesTest {
 
     private Connection connect(User user) throws IOException, InterruptedException {
         Options.Builder options = new Options.Builder()
+                .connectionTimeout(TIMEOUT)
                 .server("nats://127.0.0.1:" + gateway.port())
                 .connectionName("client of " + user.name())
                 .reportNoResponders()
@@ -264,6 +265,7 @@ class SystemServicesTest {
         stop();
         serve();
         Connection client = open(Nats.connect(new Options.Builder()
+                .connectionTimeout(TIMEOUT)
                 .server("nats://127.0.0.1:" + gateway.port())
                 .reportNoResponders()
                 .build()));
@@ -349,6 +351,7 @@ class SystemServicesTest {
         assertThat(next(counted).at("/acc").asText()).isEqualTo("OTHER");
 
         Options wrong = new Options.Builder()
+                .connectionTimeout(TIMEOUT)
                 .server("nats://127.0.0.1:" + gateway.port())
                 .userInfo("mallory", "guess")
                 .noReconnect()
