@@ -19,6 +19,12 @@ jobs:
         with:
           java: ${{ matrix.java }}
           arguments: -Psoak
+      - name: Inject the faults although an earlier test has failed
+        if: failure() && hashFiles('chaos-tests/target/chaos-report/soak/report.md') == ''
+        uses: ./.github/actions/verify
+        with:
+          java: ${{ matrix.java }}
+          arguments: -Psoak -Dtest=none -Dit.test=ChaosIT
       - uses: actions/upload-artifact@v6
         if: always()
         with:
