@@ -352,7 +352,10 @@ public final class Connection {
 
     /** Any thread: ends the connection when what waits for the client is written. */
     public void closeFromServer(CloseReason reason) {
-        lane.tryExecute(() -> close(reason));
+        lane.tryExecute(() -> {
+            lane.drainBefore();
+            close(reason);
+        });
     }
 
     /** Any thread. */

@@ -233,7 +233,7 @@ class GatewayServerTest {
             storm(server, random, 500);
         }
         await().until(() -> server.metrics().connections() == 1);
-        assertThat(server.metrics().subscriptions()).isZero();
+        await().untilAsserted(() -> assertThat(server.metrics().subscriptions()).isZero());
         assertThat(directBytes() - before).isLessThanOrEqualTo(16 << 20);
         witness.say("PING\r\n");
         assertThat(witness.readUntil("PONG")).isTrue();
@@ -258,6 +258,33 @@ class GatewayServerTest {
         assertThat(client.readLine()).isNull();
         assertThat(server.metrics().connections()).isZero();
         assertThatThrownBy(() -> new RawClient(server.port())).isInstanceOf(IOException.class);
+    }
+
+    /** The event loop writes only some thousand queued messages in one task, so the close overtakes the rest. */
+    @Test
+    void shouldWriteALongBacklogBeforeItDisconnectsAClient() throws Exception {
+        GatewayServer server = start(config());
+        RawClient client = open(RawClient.connected(server.port()));
+        Semaphore blocker = new Semaphore(0);
+        router.subscribe(Subject.of("block"), null, Scope.CLUSTER, message -> {
+            blocker.acquireUninterruptibly();
+            return true;
+        });
+        client.say("SUB a 1\r\nPUB block 0\r\n\r\n");
+        await().until(blocker::hasQueuedThreads);
+
+        int backlog = 10_000;
+        for (int i = 0; i < backlog; i++) {
+            router.publish(new Message(Subject.of("a"), null, 0, Unpooled.EMPTY_BUFFER));
+        }
+        server.connections().disconnect(server.connections().open().get(0).id());
+        blocker.release();
+
+        for (int i = 0; i < backlog; i++) {
+            assertThat(client.readLine()).isEqualTo("MSG a 1 0");
+            assertThat(client.readLine()).isEmpty();
+        }
+        assertThat(client.readLine()).isNull();
     }
 
     @Test
