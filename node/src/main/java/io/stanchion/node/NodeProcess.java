@@ -67,6 +67,9 @@ final class NodeProcess implements NodeEvents {
     /** Whether the node is to start anew in this process. */
     private final AtomicBoolean restarting = new AtomicBoolean();
 
+    /** Makes a restart request atomic, so that its interrupt never reaches the next node. */
+    private final Lock restartLock = new ReentrantLock();
+
     /** Released for each event after which the main thread must decide whether to continue. */
     private final Semaphore wake = new Semaphore(0);
 
@@ -153,13 +156,7 @@ final class NodeProcess implements NodeEvents {
 
     /** From a start to the end. Returns whether to start again. */
     private boolean runNode() throws IOException, InterruptedException {
-        restarting.set(false);
-        wake.drainPermits();
-        if (stop.getCount() > 0) {
-            // The interrupt that asked for this restart may come late. The new node would take it for the end of its
-            // start.
-            var unused = Thread.interrupted();
-        }
+        clearRestartRequest();
         CountDownLatch closed = new CountDownLatch(1);
         NodeConfig present = latestConfig();
         try (StanchionNode node = StanchionNode.start(present, this)) {
@@ -193,6 +190,19 @@ final class NodeProcess implements NodeEvents {
             closed.countDown();
         }
         return true;
+    }
+
+    private void clearRestartRequest() {
+        restartLock.lock();
+        try {
+            restarting.set(false);
+            wake.drainPermits();
+            if (stop.getCount() > 0) {
+                var unused = Thread.interrupted(); // it would abort the next start
+            }
+        } finally {
+            restartLock.unlock();
+        }
     }
 
     /**
@@ -336,10 +346,16 @@ final class NodeProcess implements NodeEvents {
 
     @Override
     public void onRestart(String reason) {
-        restarting.set(true);
-        wake.release();
-        if (isStarting()) {
-            mainThread.interrupt(); // it waits for other nodes, for what it can't use any more
+        restartLock.lock();
+        try {
+            boolean wasStarting = isStarting(); // first: the request itself makes the main thread drop the running node
+            restarting.set(true);
+            wake.release();
+            if (wasStarting) {
+                mainThread.interrupt(); // it may wait for other nodes
+            }
+        } finally {
+            restartLock.unlock();
         }
     }
 
