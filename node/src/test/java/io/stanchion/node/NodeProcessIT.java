@@ -84,11 +84,7 @@ class NodeProcessIT {
         NodeConfig without = config(port, "account: SHOP");
         NodeConfig with = config(port, "account: SHOP, more_accounts: BILLING");
         try (Running running = new Running(without);
-                Connection bob = Nats.connect(new Options.Builder()
-                        .connectionTimeout(TIMEOUT)
-                        .server("nats://127.0.0.1:" + port)
-                        .userInfo("bob", "pw")
-                        .build())) {
+                Connection bob = connectAsBob(port)) {
             assertThatThrownBy(() -> openSession(bob, Duration.ofSeconds(2))).isInstanceOf(IOException.class);
             running.config.set(with);
             assertThat(running.process.get().reload()).isEmpty();
@@ -97,6 +93,15 @@ class NodeProcessIT {
             assertThat(running.process.get().reload()).isEmpty();
             openSession(bob, TIMEOUT).close();
         }
+    }
+
+    private static Connection connectAsBob(int port) throws IOException, InterruptedException {
+        connect(port).close(); // another thread opens the port, possibly after the start has returned
+        return Nats.connect(new Options.Builder()
+                .connectionTimeout(TIMEOUT)
+                .server("nats://127.0.0.1:" + port)
+                .userInfo("bob", "pw")
+                .build());
     }
 
     private static StreamingConnection openSession(Connection through, Duration timeout)

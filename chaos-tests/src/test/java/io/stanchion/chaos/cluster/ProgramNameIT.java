@@ -4,6 +4,8 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nats.client.Connection;
+import io.nats.client.Nats;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.StreamingConnectionFactory;
@@ -150,7 +152,8 @@ class ProgramNameIT {
         Started server = start(REFERENCE, "-a", "127.0.0.1", "-p", port, "-cid", "orders", "-SDV");
         server.awaitLine("Streaming Server is ready");
         CountDownLatch received = new CountDownLatch(1);
-        try (StreamingConnection client = connect(port, "orders")) {
+        try (Connection nats = connect(port);
+                StreamingConnection client = open(nats, "orders")) {
             Subscription subscription = client.subscribe(
                     "foo", message -> received.countDown(), options().build());
             client.publish("foo", new byte[] {1});
@@ -196,7 +199,8 @@ class ProgramNameIT {
         Started server = start(REFERENCE, "-ns", "nats://127.0.0.1:" + port, "-cid", "orders");
         server.awaitLine("Streaming Server is ready");
         CountDownLatch received = new CountDownLatch(1);
-        try (StreamingConnection client = connect(port, "orders")) {
+        try (Connection nats = connect(port);
+                StreamingConnection client = open(nats, "orders")) {
             client.subscribe("foo", message -> received.countDown(), options().build());
             client.publish("foo", new byte[] {1});
             assertThat(received.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -207,9 +211,16 @@ class ProgramNameIT {
         return new SubscriptionOptions.Builder().subscriptionTimeout(TIMEOUT);
     }
 
-    private static StreamingConnection connect(String port, String clusterId) throws Exception {
+    private static Connection connect(String port) throws Exception {
+        return Nats.connect(new io.nats.client.Options.Builder()
+                .server("nats://127.0.0.1:" + port)
+                .connectionTimeout(TIMEOUT)
+                .build());
+    }
+
+    private static StreamingConnection open(Connection nats, String clusterId) throws Exception {
         Options options = new Options.Builder()
-                .natsUrl("nats://127.0.0.1:" + port)
+                .natsConn(nats)
                 .clusterId(clusterId)
                 .clientId("me")
                 .connectWait(TIMEOUT)

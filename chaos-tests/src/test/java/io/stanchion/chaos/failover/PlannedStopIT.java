@@ -4,6 +4,8 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nats.client.Connection;
+import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
@@ -84,6 +86,7 @@ class PlannedStopIT {
                     .isTrue();
             assertThat(load.errors).isEmpty();
             load.connection.close();
+            load.nats.close();
         }
     }
 
@@ -92,18 +95,21 @@ class PlannedStopIT {
         final Semaphore inFlight = new Semaphore(IN_FLIGHT);
         final AtomicLong answered = new AtomicLong();
         final Queue<Object> errors = new ConcurrentLinkedQueue<>();
+        final Connection nats;
         final StreamingConnection connection;
         private final Thread thread;
         private volatile boolean stopped;
 
         Load(NodeProcess node) throws Exception {
+            // The default timeout of 2 s is too short for a busy machine.
+            nats = Nats.connect(new io.nats.client.Options.Builder()
+                    .server(node.clientUrl())
+                    .connectionTimeout(TIMEOUT)
+                    .build());
             connection = NatsStreaming.connect(
                     cluster.clusterId(),
                     "load-" + node.id(),
-                    new Options.Builder()
-                            .natsUrl(node.clientUrl())
-                            .connectWait(TIMEOUT)
-                            .build());
+                    new Options.Builder().natsConn(nats).connectWait(TIMEOUT).build());
             thread = new Thread(() -> publish("channel-" + node.id()), "load-" + node.id());
             thread.start();
         }

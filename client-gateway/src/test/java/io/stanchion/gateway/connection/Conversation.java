@@ -149,11 +149,13 @@ final class Conversation {
             } else {
                 gateway = newGateway();
             }
-            EmbeddedChannel socket = new EmbeddedChannel(false, false, new NatsSocket(gateway, port, Visitor.UNKNOWN));
+            EmbeddedChannel socket = new EmbeddedChannel(false, false);
             socket.config().setAllocator(allocator);
             sockets[client] = socket;
             socket.register();
-            socket.freezeTime();
+            socket.freezeTime(); // before the connection starts its timers
+            socket.pipeline().addLast(new NatsSocket(gateway, port, Visitor.UNKNOWN));
+            socket.pipeline().fireChannelActive();
             listen();
             int end = said[client].indexOf("\r\n") + 2;
             assertThat(said[client].substring(0, end)).startsWith("INFO {").endsWith("} \r\n");

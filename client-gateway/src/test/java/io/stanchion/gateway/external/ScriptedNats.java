@@ -67,14 +67,16 @@ final class ScriptedNats implements AutoCloseable {
             Socket spoken = tls == null ? client : secured(client);
             BufferedReader lines =
                     new BufferedReader(new InputStreamReader(spoken.getInputStream(), StandardCharsets.UTF_8));
+            boolean isAdmitted = true;
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith("CONNECT ")) {
                     connects.add(line.substring("CONNECT ".length()));
-                    if (!admits.test(line)) {
+                    isAdmitted = admits.test(line);
+                } else if (line.equals("PING")) {
+                    if (!isAdmitted) { // closing before the PING is read would reset the connection
                         write(spoken, "-ERR 'Authorization Violation'\r\n");
                         return;
                     }
-                } else if (line.equals("PING")) {
                     write(spoken, "PONG\r\n");
                 }
             }

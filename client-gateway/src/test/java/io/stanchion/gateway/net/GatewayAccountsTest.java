@@ -1,5 +1,6 @@
 package io.stanchion.gateway.net;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.AccountRules;
@@ -36,7 +37,7 @@ class GatewayAccountsTest {
                 GatewayConfig.defaults()
                         .withAddress("127.0.0.1", 0)
                         .withThreads(2)
-                        .withLogins(new Logins(users, "", Logins.TIMEOUT_MILLIS)),
+                        .withLogins(new Logins(users, "", TIMEOUT_MILLIS)),
                 new Accounts(),
                 () -> false,
                 () -> true);

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.net;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Accounts;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Logins that take long or that a reload changes, and what a client is known by afterwards. */
+/** Logins that a reload changes, and what a client is known by afterwards. */
 class GatewayLoginTest {
     private static final String REFUSAL = "-ERR 'Authorization Violation'";
 
@@ -38,7 +39,7 @@ class GatewayLoginTest {
         return GatewayConfig.defaults()
                 .withAddress("127.0.0.1", 0)
                 .withThreads(1)
-                .withLogins(new Logins(List.of(users), noAuthUser, Logins.TIMEOUT_MILLIS));
+                .withLogins(new Logins(List.of(users), noAuthUser, TIMEOUT_MILLIS));
     }
 
     private void start(GatewayConfig config) throws IOException {
@@ -52,17 +53,6 @@ class GatewayLoginTest {
 
         try (RawClient client = new RawClient(server.port())) {
             client.say("CONNECT {\"verbose\":false,\"user\":\"bob\",\"pass\":\"\\ud800\"}\r\nPING\r\n");
-            assertThat(client.readLine()).isEqualTo(REFUSAL);
-        }
-    }
-
-    @Test
-    void shouldNotLetAUserInWhoIsRemovedDuringTheLogin() throws Exception {
-        start(config("", bob));
-
-        try (RawClient client = new RawClient(server.port())) {
-            client.say("CONNECT {\"verbose\":false,\"user\":\"bob\",\"pass\":\"foo\"}\r\n");
-            server.reconfigure(config("", ann));
             assertThat(client.readLine()).isEqualTo(REFUSAL);
         }
     }

@@ -65,7 +65,7 @@ class GatewayTlsTest {
                 "TLSv1.2",
                 List.of(),
                 Set.of(),
-                2_000,
+                TIMEOUT_MILLIS,
                 firstMillis,
                 plainToo);
     }
@@ -120,11 +120,16 @@ class GatewayTlsTest {
 
     @Test
     void shouldLetClientsChoose() throws Exception {
-        start(settings(ClientCertificate.NONE, 300, true), Logins.OPEN);
-
+        // INFO must not overtake the handshake of a slow client.
+        start(settings(ClientCertificate.NONE, TIMEOUT_MILLIS, true), Logins.OPEN);
         assertServed(options(client).tlsFirst());
+        server.close();
+
+        start(settings(ClientCertificate.NONE, 300, true), Logins.OPEN);
         assertServed(options(client));
-        assertServed(new Options.Builder().server("nats://localhost:" + server.port()));
+        assertServed(new Options.Builder()
+                .server("nats://localhost:" + server.port())
+                .connectionTimeout(TIMEOUT));
     }
 
     @Test
@@ -149,7 +154,7 @@ class GatewayTlsTest {
     @Test
     void shouldKnowAUserByTheCertificate() throws Exception {
         User shop = new User("shop.example", null, null, Permissions.ALL, Set.of());
-        start(settings(ClientCertificate.IS_LOGIN, 0, false), new Logins(List.of(shop), "", 2_000));
+        start(settings(ClientCertificate.IS_LOGIN, 0, false), new Logins(List.of(shop), "", TIMEOUT_MILLIS));
 
         assertServed(options(client));
         assertThat(closed().user()).isEqualTo("shop.example");
@@ -158,7 +163,7 @@ class GatewayTlsTest {
     @Test
     void shouldRefuseACertificateThatNamesNoUser() throws Exception {
         User other = new User("other.example", null, null, Permissions.ALL, Set.of());
-        start(settings(ClientCertificate.IS_LOGIN, 0, false), new Logins(List.of(other), "", 2_000));
+        start(settings(ClientCertificate.IS_LOGIN, 0, false), new Logins(List.of(other), "", TIMEOUT_MILLIS));
 
         assertThatThrownBy(() -> Nats.connect(options(client).build())).isInstanceOf(IOException.class);
     }
@@ -172,7 +177,7 @@ class GatewayTlsTest {
             Socket secured = login(plain);
             secured.shutdownOutput();
             assertThat(plain.isOutputShutdown()).isFalse();
-            assertThat(secured.getInputStream().read()).isEqualTo(-1);
+            assertThat(readToEnd(secured)).isEmpty();
         }
     }
 
@@ -188,6 +193,11 @@ class GatewayTlsTest {
         assertThat(new String(secured.getInputStream().readNBytes(6), StandardCharsets.US_ASCII))
                 .isEqualTo("PONG\r\n");
         return secured;
+    }
+
+    /** Skips the server's PING, which comes two seconds after CONNECT. */
+    private static String readToEnd(Socket secured) throws IOException {
+        return new String(secured.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).replace("PING\r\n", "");
     }
 
     /** At a planned stop, a client is told to go, and what it has published until then still counts. */
@@ -207,7 +217,7 @@ class GatewayTlsTest {
             Socket secured = login(plain);
 
             server.letGo(left -> {});
-            assertThat(secured.getInputStream().read()).isEqualTo(-1); // a proper end, not a reset
+            assertThat(readToEnd(secured)).isEmpty(); // a proper end, not a reset
             secured.getOutputStream().write("PUB late 1\r\nx\r\n".getBytes(StandardCharsets.US_ASCII));
             await().until(() -> received.size() == 1);
         }

@@ -150,7 +150,7 @@ class LameDuckTest {
             }
             return cut.get();
         });
-        assertThat(server.metrics().connections()).isZero();
+        await().untilAsserted(() -> assertThat(server.metrics().connections()).isZero());
     }
 
     private GatewayServer start() throws IOException {

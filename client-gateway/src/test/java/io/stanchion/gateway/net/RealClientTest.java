@@ -200,6 +200,7 @@ class RealClientTest {
     private Connection connect(Options.Builder options) throws Exception {
         Connection connection = Nats.connect(options.server("nats://127.0.0.1:" + server.port())
                 .connectionTimeout(TIMEOUT)
+                .writeQueuePushTimeout(TIMEOUT)
                 .requestCleanupInterval(Duration.ofHours(1)) // the library must not cancel a request by itself
                 .build());
         connections.add(connection);

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.net;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -83,8 +84,8 @@ class TokenLoginTest {
     @BeforeEach
     void start() throws Exception {
         Trust trust = Trust.of(List.of(OperatorJwt.decode(operator.asOperator(""))), "", Set.of());
-        Logins logins = Logins.withTokens(
-                new Interrupted(new Operators(trust, book, Clock.systemUTC())), Logins.TIMEOUT_MILLIS);
+        Logins logins =
+                Logins.withTokens(new Interrupted(new Operators(trust, book, Clock.systemUTC())), TIMEOUT_MILLIS);
         GatewayConfig config = GatewayConfig.defaults()
                 .withAddress("127.0.0.1", 0)
                 .withThreads(1)

@@ -47,6 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(LeakWatch.class)
 class WebSocketTest {
     private static final User ANN = User.withPassword("ann", Password.of("pw"));
+    private static final HandshakeRules RULES =
+            new HandshakeRules(false, List.of(), false, TIMEOUT_MILLIS, Cookies.NONE, Map.of());
 
     @TempDir
     private Path folder;
@@ -69,7 +71,7 @@ class WebSocketTest {
     }
 
     private void start(Logins logins) throws IOException {
-        start(logins, TlsSettings.OFF, HandshakeRules.DEFAULTS);
+        start(logins, TlsSettings.OFF, RULES);
     }
 
     private Options.Builder options(String scheme) {
@@ -136,10 +138,10 @@ class WebSocketTest {
                 "TLSv1.2",
                 List.of(),
                 Set.of(),
-                10_000,
+                TIMEOUT_MILLIS,
                 0,
                 false);
-        start(Logins.OPEN, tls, HandshakeRules.DEFAULTS);
+        start(Logins.OPEN, tls, RULES);
         Options options = options("wss").sslContext(keys.serverFor(keys)).build();
         try (Connection web = Nats.connect(options);
                 Connection plain = connectPlain()) {
@@ -161,7 +163,7 @@ class WebSocketTest {
     void shouldOnlyLetInWhoMayUseWebSockets() throws Exception {
         User web = new User("web", Password.of("pw"), null, Permissions.ALL, Set.of(ConnectionType.WEBSOCKET));
         User plain = new User("plain", Password.of("pw"), null, Permissions.ALL, Set.of(ConnectionType.STANDARD));
-        start(new Logins(List.of(web, plain), "", 10_000));
+        start(new Logins(List.of(web, plain), "", TIMEOUT_MILLIS));
 
         Nats.connect(options("ws").userInfo("web", "pw").build()).close();
         Browser refused = new Browser();
@@ -204,9 +206,9 @@ class WebSocketTest {
     void shouldTakeCredentialsFromCookies() throws Exception {
         Cookies cookies = new Cookies("name", "secret", "", "");
         start(
-                new Logins(List.of(ANN), "", 10_000),
+                new Logins(List.of(ANN), "", TIMEOUT_MILLIS),
                 TlsSettings.OFF,
-                new HandshakeRules(false, List.of(), false, 2_000, cookies, Map.of()));
+                new HandshakeRules(false, List.of(), false, TIMEOUT_MILLIS, cookies, Map.of()));
         Browser ann = new Browser();
         say(open(ann, "name=ann; secret=pw"), "CONNECT {\"verbose\":false}\r\nPING\r\n");
         await().until(() -> server.connections().open().stream()
@@ -232,7 +234,8 @@ class WebSocketTest {
         server.becomeLameDuck();
         server.letGo(left -> {});
         assertThat(browser.closed.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("1001 Server Shutdown");
-        await().until(() -> server.connections().open().isEmpty());
+        await().until(() -> !server.connections().closed().isEmpty());
+        assertThat(server.connections().open()).isEmpty();
         assertThat(server.connections().closed())
                 .singleElement()
                 .extracting(ConnectionFacts::reason)

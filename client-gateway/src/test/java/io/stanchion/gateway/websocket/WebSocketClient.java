@@ -45,12 +45,13 @@ final class WebSocketClient implements AutoCloseable {
     }
 
     WebSocketClient(HandshakeRules rules) throws Exception {
+        socket.register();
+        socket.freezeTime(); // before the handshake starts its timer
         Handshake.addTo(socket.pipeline(), rules, 0, new MistakeLog(mistake -> {}), known -> {
             visitor = known;
             return new Receiver();
         });
-        socket.register();
-        socket.freezeTime();
+        socket.pipeline().fireChannelActive();
     }
 
     static WebSocketClient connected(HandshakeRules rules, String... headers) throws Exception {

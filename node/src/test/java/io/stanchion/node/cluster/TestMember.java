@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The Raft side of one node: all that is real, but the other nodes are asked by a call instead of over the peer port. */
 final class TestMember implements RoleListener, Membership.Peers, GroupRole, MembershipWatch.Events {
     /** Long enough that a busy machine causes no election. */
-    static final ElectionTimeouts ELECTIONS = new ElectionTimeouts(1_000, 1_500, 300);
+    static final ElectionTimeouts ELECTIONS = new ElectionTimeouts(2_000, 4_000, 300);
 
     private static final long TOGETHER_SECONDS_MAX = 60;
 

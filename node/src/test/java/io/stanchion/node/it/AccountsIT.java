@@ -46,7 +46,7 @@ class AccountsIT {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = TestCluster.startWith(ACCOUNTS, 3);
+        cluster = TestCluster.startWith(TestCluster.LONG_LOGIN_TIMEOUT + ACCOUNTS, 3);
     }
 
     @AfterEach

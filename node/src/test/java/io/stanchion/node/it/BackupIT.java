@@ -12,8 +12,6 @@ import io.stanchion.node.admin.RestoreCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,16 +59,17 @@ class BackupIT {
         return options().durableName("worker").manualAcks().deliverAllAvailable();
     }
 
-    /** Acks reach the log some tenths of a second later. */
-    private static void awaitQuietLog(TestNode node) {
-        List<String> seen = new ArrayList<>();
-        await().pollInterval(Duration.ofMillis(300)).until(() -> {
-            seen.add(node.metrics().stream()
-                    .filter(line -> line.startsWith("stanchion_raft_applied_index"))
-                    .findFirst()
-                    .orElseThrow());
-            return seen.size() > 1 && seen.get(seen.size() - 1).equals(seen.get(seen.size() - 2));
-        });
+    /** Acks reach the log a little later. The backup may come from any node. */
+    private static void awaitTwoOfFourAcknowledged(TestCluster cluster) {
+        for (TestNode node : cluster.nodes()) {
+            await().untilAsserted(() -> assertThat(node.page("/streaming/channelsz?subs=1&channel=orders")
+                            .path("subscriptions"))
+                    .anySatisfy(subscription -> {
+                        assertThat(subscription.path("durable_name").asText()).isEqualTo("worker");
+                        assertThat(subscription.path("last_sent").asLong()).isEqualTo(4);
+                        assertThat(subscription.path("pending_count").asInt()).isEqualTo(2);
+                    }));
+        }
     }
 
     @ParameterizedTest
@@ -91,7 +90,7 @@ class BackupIT {
                 Received all = subscribe(alice, options().deliverAllAvailable());
                 all.awaitTexts("1", "2", "3", "4");
                 stored = all.all();
-                awaitQuietLog(first);
+                awaitTwoOfFourAcknowledged(cluster);
                 backUp(cluster);
                 ClusterTestBase.publish(alice, "orders", "too late");
             }

@@ -1,6 +1,7 @@
 package io.stanchion.node.it;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -221,7 +222,7 @@ class BadInputIT extends ClusterTestBase {
     private Socket open() throws IOException {
         Socket socket = new Socket();
         int port = cluster().nodes().get(0).clientPort();
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 5000);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
         return socket;
     }
 

@@ -77,17 +77,28 @@ class EncryptedIT {
         }
     }
 
+    /** Does not use {@code Files.walk}, which fails when a running node deletes a file meanwhile. */
     private static List<String> findSecrets(Path directory) throws IOException {
         List<String> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String content = contentOf(file);
-                Stream.of(SECRETS)
-                        .filter(content::contains)
-                        .forEach(secret -> found.add(secret + " in " + directory.relativize(file)));
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.toList()) {
+                if (Files.isDirectory(entry)) {
+                    found.addAll(findSecretsUnlessDeleted(entry));
+                } else if (Files.isRegularFile(entry)) {
+                    String content = contentOf(entry);
+                    Stream.of(SECRETS).filter(content::contains).forEach(secret -> found.add(secret + " in " + entry));
+                }
             }
         }
         return found;
+    }
+
+    private static List<String> findSecretsUnlessDeleted(Path directory) throws IOException {
+        try {
+            return findSecrets(directory);
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
     }
 
     @Test

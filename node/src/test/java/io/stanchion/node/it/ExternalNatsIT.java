@@ -138,6 +138,7 @@ class ExternalNatsIT {
 
         nats.stop();
         await().until(() -> node().health().contains("not connected to NATS at " + nats.url()));
+        await().until(() -> session.getNatsConnection().getStatus() != Connection.Status.CONNECTED);
         nats.start();
         single.awaitReady();
 

@@ -51,7 +51,10 @@ class FailoverConformanceIT extends ConformanceTestBase {
                 shadow.close();
                 session.publish("c", "3");
             }
-            await().until(() -> pending(nodes.nodes().get(0), "c") == 6); // acks of the last 50 ms die with all nodes
+            // Acks of the last 50 ms die with all nodes. Six messages are also pending before the log has the acks and
+            // message 3.
+            await().until(() -> subscriptionsAt(nodes.nodes().get(0), "c", 3) == 2
+                    && pending(nodes.nodes().get(0), "c") == 6);
             nodes.nodes().forEach(TestNode::stopAbruptly);
             nodes.startAll();
             nodes.awaitReady();
@@ -69,6 +72,12 @@ class FailoverConformanceIT extends ConformanceTestBase {
             pending += subscription.path("pending_count").asInt();
         }
         return pending;
+    }
+
+    private static long subscriptionsAt(TestNode node, String channel, long lastSent) {
+        return node.page("/streaming/channelsz?subs=1&channel=" + channel).findValues("last_sent").stream()
+                .filter(sent -> sent.asLong() == lastSent)
+                .count();
     }
 
     /** The client is back on its old inboxes, without a connect, as after a break of its connection. */

@@ -102,8 +102,10 @@ class ImportIT {
         String accounts = """
                 accounts { BILLING { users: [{ user: bob, password: pw }] }, SHOP { users: [{ user: ann, password: pw }] } }
                 """;
-        try (TestCluster cluster =
-                        TestCluster.startWith(accounts, 3, List.of("account: SHOP, more_accounts: BILLING"));
+        try (TestCluster cluster = TestCluster.startWith(
+                        TestCluster.LONG_LOGIN_TIMEOUT + accounts,
+                        3,
+                        List.of("account: SHOP, more_accounts: BILLING"));
                 StanClients shop = new StanClients(cluster, "ann");
                 StanClients billing = new StanClients(cluster, "bob")) {
             assertThat(command(cluster, STORE, "--account", "BILING")).isEqualTo(1);

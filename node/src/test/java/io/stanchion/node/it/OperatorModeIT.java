@@ -28,7 +28,7 @@ class OperatorModeIT {
         operator = new TestOperator();
         String settings = "operator: " + operator.operatorJwt("") + "\nresolver: MEMORY\nresolver_preload { "
                 + operator.accountId() + ": " + operator.accountJwt() + " }\n";
-        node = TestCluster.startWith(settings, 1);
+        node = TestCluster.startWith(TestCluster.LONG_LOGIN_TIMEOUT + settings, 1);
     }
 
     @AfterEach

@@ -93,7 +93,7 @@ final class PlainNats implements AutoCloseable {
                 clientId,
                 new io.nats.streaming.Options.Builder()
                         .natsConn(through)
-                        .connectWait(Duration.ofSeconds(10))
+                        .connectWait(TIMEOUT)
                         .pubAckWait(pubAckWait)
                         .build());
         sessions.add(session);

@@ -20,7 +20,7 @@ class PublishSubscribeIT extends ClusterTestBase {
     void shouldDeliverInOrderWhenPublishedWithAcknowledgements(Through through) throws Exception {
         StreamingConnection session = open("order-" + through, through);
         Received received = new Received();
-        session.subscribe("order-" + through, received);
+        session.subscribe("order-" + through, received, options().build());
 
         Queue<Exception> problems = new ConcurrentLinkedQueue<>();
         Queue<String> acknowledged = new ConcurrentLinkedQueue<>();

@@ -8,7 +8,6 @@ import io.nats.streaming.StreamingConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
@@ -51,8 +50,7 @@ class QuarantineIT {
                 .filter(node -> node != doubted)
                 .findFirst()
                 .orElseThrow();
-        StreamingConnection publisher =
-                clients.open("publisher", other, options -> options.pubAckWait(Duration.ofSeconds(20)));
+        StreamingConnection publisher = clients.open("publisher", other, options -> options.pubAckWait(TIMEOUT));
         CountDownLatch settled = new CountDownLatch(MESSAGES);
         BitSet failed = new BitSet();
         for (int i = 0; i < MESSAGES; i++) {
@@ -85,8 +83,7 @@ class QuarantineIT {
                 .filter(node -> node != spoilt)
                 .findFirst()
                 .orElseThrow();
-        StreamingConnection publisher =
-                clients.open("publisher", other, options -> options.pubAckWait(Duration.ofSeconds(20)));
+        StreamingConnection publisher = clients.open("publisher", other, options -> options.pubAckWait(TIMEOUT));
         publisher.publish("orders", new byte[256]);
         AtomicInteger stored = new AtomicInteger(1);
         AtomicBoolean done = new AtomicBoolean();

@@ -22,12 +22,15 @@ class QueueGroupIT extends ClusterTestBase {
     @EnumSource
     void shouldSpreadMessagesEvenlyOverMembersOnAllNodes(Through through) throws Exception {
         String channel = "spread-" + through;
+        // Nobody acknowledges. The leader prefers the less loaded member, so the speed of the acks would decide the
+        // shares.
         List<Received> members = new ArrayList<>();
         for (TestNode node : cluster().nodes()) {
             Received member = new Received();
             clients()
                     .open("spread-" + through + "-" + node.id(), node)
-                    .subscribe(channel, "workers", member, options().build());
+                    .subscribe(
+                            channel, "workers", member, options().manualAcks().build());
             members.add(member);
         }
         StreamingConnection publisher = open("spread-publisher-" + through, through);

@@ -6,6 +6,8 @@ import static io.stanchion.node.it.ClusterTestBase.subscribe;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.Connection;
+import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
@@ -29,7 +31,8 @@ class ReferenceServersIT {
         try (ChildProcess nats = start(ExternalProgram.NATS_SERVER)) {
             nats.awaitOutput("Server is ready");
             try (TestCluster node = TestCluster.start(1, List.of("nats_server_url: \"" + url + "\""));
-                    StreamingConnection session = connect(node.clusterId())) {
+                    Connection client = connect();
+                    StreamingConnection session = open(client, node.clusterId())) {
                 Received received = subscribe(session, "orders", options());
                 publish(session, "orders", "1", "2");
                 received.awaitTexts("1", "2");
@@ -42,7 +45,8 @@ class ReferenceServersIT {
         try (ChildProcess old = start(
                 ExternalProgram.NATS_STREAMING_SERVER, "-cid", "it-cluster", "-st", "file", "-dir", store.toString())) {
             old.awaitOutput("Streaming Server is ready");
-            try (StreamingConnection session = connect("it-cluster")) {
+            try (Connection client = connect();
+                    StreamingConnection session = open(client, "it-cluster")) {
                 Received received =
                         subscribe(session, "orders", options().durableName("d").manualAcks());
                 publish(session, "orders", "1", "2", "3");
@@ -69,10 +73,17 @@ class ReferenceServersIT {
         return new ChildProcess(command);
     }
 
-    private StreamingConnection connect(String clusterId) throws Exception {
+    private Connection connect() throws Exception {
+        return Nats.connect(new io.nats.client.Options.Builder()
+                .server(url)
+                .connectionTimeout(TIMEOUT)
+                .build());
+    }
+
+    private static StreamingConnection open(Connection client, String clusterId) throws Exception {
         return NatsStreaming.connect(
                 clusterId,
                 "alice",
-                new Options.Builder().natsUrl(url).connectWait(TIMEOUT).build());
+                new Options.Builder().natsConn(client).connectWait(TIMEOUT).build());
     }
 }

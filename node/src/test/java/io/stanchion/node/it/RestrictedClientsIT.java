@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class RestrictedClientsIT {
     private static final String USERS = """
             authorization {
+              timeout: 60
               users: [
                 { user: root, password: pw }
                 { user: shop, password: pw, permissions { publish: orders, subscribe: orders } }

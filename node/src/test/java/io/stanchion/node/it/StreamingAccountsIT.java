@@ -37,7 +37,8 @@ class StreamingAccountsIT {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = TestCluster.startWith(ACCOUNTS, 3, List.of("account: SHOP", "more_accounts: [BILLING]"));
+        cluster = TestCluster.startWith(
+                TestCluster.LONG_LOGIN_TIMEOUT + ACCOUNTS, 3, List.of("account: SHOP", "more_accounts: [BILLING]"));
         shop = new StanClients(cluster, "ann");
         billing = new StanClients(cluster, "bob");
         stock = new StanClients(cluster, "eve");

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,6 +27,9 @@ final class TestCluster implements AutoCloseable {
 
     /** A cluster setting for tests that stop many leaders. */
     static final String QUICK_FAILOVER = "election_timeout_min: \"900ms\", election_timeout_max: \"1300ms\"";
+
+    /** A top-level setting for nodes with users. The default of 2 s refuses a client that a busy machine holds up. */
+    static final String LONG_LOGIN_TIMEOUT = "authorization { timeout: " + TIMEOUT.toSeconds() + " }\n";
 
     private final Path folder;
     private final List<TestNode> nodes;

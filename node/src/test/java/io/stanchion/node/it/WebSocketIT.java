@@ -24,7 +24,8 @@ class WebSocketIT {
             List<TestNode> nodes = cluster.nodes().subList(0, 2);
             for (TestNode node : nodes) {
                 node.stopAbruptly();
-                node.start(text -> "websocket { listen: \"127.0.0.1:-1\", no_tls: true }\n" + text);
+                node.start(
+                        text -> "websocket { listen: \"127.0.0.1:-1\", no_tls: true, handshake_timeout: 60 }\n" + text);
                 cluster.awaitReady();
             }
             String first = address(nodes.get(0));

@@ -2,6 +2,7 @@ package io.stanchion.node.leader;
 
 import static io.stanchion.node.leader.LeaderFixture.MILLI;
 import static io.stanchion.node.leader.LeaderFixture.SECOND;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -129,7 +130,7 @@ class LeaderTermTest {
                 },
                 "raft-apply-test");
         apply.start();
-        apply.join(5_000);
+        apply.join(TIMEOUT_MILLIS);
         boolean applied = !apply.isAlive();
         assertThat(received).isEmpty();
         leader.run();

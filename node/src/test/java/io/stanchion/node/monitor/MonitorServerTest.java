@@ -335,7 +335,7 @@ class MonitorServerTest {
                             "TLSv1.2",
                             List.of(),
                             Set.of(),
-                            2_000,
+                            TIMEOUT_MILLIS,
                             0,
                             false),
                     "tls");

@@ -462,7 +462,9 @@ class PagesTest {
         assertThat(closed.get("reason").asText()).isEqualTo("Client Closed");
         assertThat(closed.get("subscriptions").asInt()).isEqualTo(2);
         assertThat(json("/connz").get("connections").isEmpty()).isTrue();
-        assertThat(json("/subsz").get("num_removes").asLong()).isEqualTo(2);
+        // The gateway removes the subscriptions after it has listed the connection as closed.
+        await().untilAsserted(() ->
+                assertThat(json("/subsz").get("num_removes").asLong()).isEqualTo(2));
     }
 
     @Test

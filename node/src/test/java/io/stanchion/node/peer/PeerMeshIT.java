@@ -75,6 +75,7 @@ class PeerMeshIT {
         assertThat(a.publishIn("SHOP", "orders", "for the shop")).isTrue();
         assertThat(a.publish("orders", "for all")).isTrue();
         assertThat(a.publishIn("STOCK", "orders", "for nobody")).isFalse();
+        cluster.settle(); // messages of different nodes have no order
 
         cluster.stop(c);
         c = cluster.start("c");

@@ -1,6 +1,7 @@
 package io.stanchion.node.system;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -73,7 +74,7 @@ class SystemServicesTest {
     }
 
     private void serve(User... users) throws IOException {
-        Logins logins = users.length == 0 ? Logins.OPEN : new Logins(List.of(users), "", 2_000);
+        Logins logins = users.length == 0 ? Logins.OPEN : new Logins(List.of(users), "", TIMEOUT_MILLIS);
         gateway = open(GatewayServer.start(
                 GatewayConfig.defaults().withAddress("127.0.0.1", -1).withLogins(logins),
                 accounts,

@@ -113,8 +113,9 @@ final class TestNode {
                 properties, TimeDuration.valueOf(200, TimeUnit.MILLISECONDS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                 properties, TimeDuration.valueOf(400, TimeUnit.MILLISECONDS));
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(1_000, TimeUnit.MILLISECONDS));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(1_500, TimeUnit.MILLISECONDS));
+        // Long enough that a busy machine causes no election.
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(2_000, TimeUnit.MILLISECONDS));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(4_000, TimeUnit.MILLISECONDS));
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("1KB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1KB"));
@@ -170,7 +171,11 @@ final class TestNode {
     /** Returns the index up to which the log may be purged. */
     long snapshot() throws Exception {
         return successful(server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                        ClientId.randomId(), peer.getId(), group.getGroupId(), CALL_IDS.incrementAndGet(), 20_000)))
+                        ClientId.randomId(),
+                        peer.getId(),
+                        group.getGroupId(),
+                        CALL_IDS.incrementAndGet(),
+                        TIMEOUT.toMillis())))
                 .getLogIndex();
     }
 

@@ -261,8 +261,9 @@ class StoreIT {
             });
             apply.start();
             try {
-                long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-                while (apply.isAlive() && apply.getState() != Thread.State.WAITING) {
+                long deadline = System.nanoTime() + TIMEOUT.toNanos();
+                // The first entry may wait briefly for the lock of the writer's queue.
+                while (apply.isAlive() && (applied.get() == 0 || apply.getState() != Thread.State.WAITING)) {
                     assertThat(System.nanoTime()).isLessThan(deadline);
                     Thread.onSpinWait();
                 }

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.transport;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.bootstrap.ServerBootstrap;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LogConnectionsTest {
-    private static final int PATIENCE_SECONDS = 20;
+    private static final int TIMEOUT_SECONDS = (int) TIMEOUT.toSeconds();
 
     private final EventLoopGroup others = new SpreadLoops("others", 2, NioIoHandler.newFactory());
     private final EventLoopGroup log = new SpreadLoops("log", 1, NioIoHandler.newFactory());
@@ -50,9 +51,9 @@ class LogConnectionsTest {
                         connection
                                 .pipeline()
                                 .addLast(
-                                        new ReadTimeoutHandler(PATIENCE_SECONDS),
+                                        new ReadTimeoutHandler(TIMEOUT_SECONDS),
                                         new LengthFieldBasedFrameDecoder(1 << 20, 0, 4, 0, 4),
-                                        new LogConnections(logLoop, PATIENCE_SECONDS),
+                                        new LogConnections(logLoop, TIMEOUT_SECONDS),
                                         new Recorder());
                     }
                 })
@@ -82,10 +83,10 @@ class LogConnectionsTest {
             for (int id = 2; id <= 500; id++) {
                 call(socket, RaftCall.PING, id);
             }
-            assertThat(received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .isEqualTo(new Received(RaftCall.CARRY_LOG.kind(), 1, true));
             for (int id = 2; id <= 500; id++) {
-                assertThat(received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                         .isEqualTo(new Received(RaftCall.PING.kind(), id, true));
             }
         }
@@ -96,7 +97,7 @@ class LogConnectionsTest {
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
             for (int id = 1; id <= 3; id++) {
                 call(socket, RaftCall.PING, id);
-                assertThat(received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                         .isEqualTo(new Received(RaftCall.PING.kind(), id, false));
             }
         }

@@ -1,0 +1,58 @@
+package io.stanchion.gateway.connection;
+
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.gateway.core.Accounts;
+import io.stanchion.gateway.security.Logins;
+import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.SlowLogins;
+import io.stanchion.gateway.security.User;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** A reload while a bcrypt comparison is in progress on another thread. */
+class ClientLoginTest {
+    private final User ann = User.withPassword("ann", Password.of("pw"));
+
+    /** The password is "foo". */
+    private final User bob =
+            User.withPassword("bob", Password.of("$2a$11$2Z.OInpzc5ce1v8dzlqSleEEhkptpPJMIphHw9CkSsy.67dFqG1.S"));
+
+    @Test
+    void shouldRefuseAUserWhoIsRemovedDuringTheLogin() throws Exception {
+        assertThat(loginOfBobDuringReloadTo(ann)).isEqualTo("-ERR 'Authorization Violation'\r\n");
+    }
+
+    @Test
+    void shouldAcceptAUserWhoIsKeptByAReloadDuringTheLogin() throws Exception {
+        assertThat(loginOfBobDuringReloadTo(ann, bob)).isEqualTo("PONG\r\n");
+    }
+
+    /** Blocks both login threads until the reload is done. Then one of them runs the comparison, and a marker task after it. */
+    private String loginOfBobDuringReloadTo(User... users) throws Exception {
+        CompletableFuture<Void> reloaded = new CompletableFuture<>();
+        CompletableFuture<Void> compared = new CompletableFuture<>();
+        try (EmbeddedClient client = new EmbeddedClient(new Accounts(), logins(bob))) {
+            SlowLogins queue = client.gateway().slowLogins();
+            queue.add("first", reloaded::join);
+            queue.add("second", compared::join);
+
+            client.write("CONNECT {\"verbose\":false,\"user\":\"bob\",\"pass\":\"foo\"}\r\nPING\r\n");
+            client.port().admit(logins(users));
+            queue.add("marker", () -> compared.complete(null));
+            reloaded.complete(null);
+            compared.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+
+            client.advanceTime(Duration.ofSeconds(1)); // a refusal is delayed
+            return client.read();
+        }
+    }
+
+    private static Logins logins(User... users) {
+        return new Logins(List.of(users), "", Logins.TIMEOUT_MILLIS);
+    }
+}
