@@ -164,8 +164,7 @@ public final class Membership {
             LogCheck.Found found = data.inspectLog();
             if (!wasMember || !found.isNothing()) {
                 if (!promises.compare(found, idsInLog(), this::waitFor)) {
-                    watch.noteRemoval();
-                    throw new RemovedNodeException(data.root());
+                    throw removed();
                 }
                 return data.stage() != DataDirectory.Stage.MOVING;
             }
@@ -177,6 +176,9 @@ public final class Membership {
                                 + " no other node to get it from; restore the directory, or empty it to start anew without the data");
             }
             return true;
+        }
+        if (wasMember && isRemovedAccordingToLeader()) {
+            throw removed(); // rejoining would undo the operator's removal
         }
         Past past = wasMember ? Past.MEMBER : past();
         switch (past) {
@@ -190,6 +192,16 @@ public final class Membership {
             case NONE -> log.debug("no other node knows of a cluster with this one");
         }
         return past == Past.NONE;
+    }
+
+    private boolean isRemovedAccordingToLeader() throws DataDirectoryException {
+        StandingReply leaders = inquiry.askLeader();
+        return leaders != null && leaders.getCommitted() && !leaders.getAwaited() && inquiry.leavesOut(leaders);
+    }
+
+    private RemovedNodeException removed() throws DataDirectoryException {
+        watch.noteRemoval();
+        return new RemovedNodeException(data.root());
     }
 
     /** The configuration file may be older than the last change of members. Even an unusable log may still list the present ones. */

@@ -208,7 +208,8 @@ final class Promises {
     }
 
     private boolean leadsWithoutThisNode(String other, StandingReply reply) {
-        return inLog.contains(data.nodeId())
+        // A node may be removed before it has received its first configuration entry.
+        return (inLog.isEmpty() || inLog.contains(data.nodeId()))
                 && isLeadersList(other, reply)
                 && reply.getMembersList().stream()
                         .noneMatch(member -> member.getNodeId().equals(data.nodeId()));

@@ -70,7 +70,16 @@ class MembershipTest extends MembershipFixture {
         data.enter(DataDirectory.Stage.MEMBER);
         assertThat(membership("b", "c").mayVote()).isFalse();
         assertThat(data.stage()).isEqualTo(DataDirectory.Stage.REJOINING);
-        assertThat(others.calls).containsExactly("standing b", "expel b");
+        assertThat(others.calls).containsExactly("standing b", "standing b", "expel b");
+    }
+
+    @Test
+    void shouldNotRejoinWithoutALogWhenItWasRemovedMeanwhile() throws Exception {
+        others.node("b").leader = "b";
+        others.node("b").members = List.of("b", "c");
+        data.enter(DataDirectory.Stage.MEMBER);
+        assertThatThrownBy(() -> membership("b", "c").mayVote()).isInstanceOf(RemovedNodeException.class);
+        assertThat(data.stage()).isEqualTo(DataDirectory.Stage.REMOVED);
     }
 
     @Test

@@ -159,6 +159,14 @@ class RememberedStartTest extends MembershipFixture {
     }
 
     @Test
+    void shouldNotVoteWhenItWasRemovedBeforeItsLogListedAnyMember() throws Exception {
+        beMemberWithALog();
+        others.node("b").leader = "b";
+        others.node("b").members = List.of("b", "c");
+        assertThatThrownBy(() -> membership("b", "c").mayVote()).isInstanceOf(RemovedNodeException.class);
+    }
+
+    @Test
     void shouldGoByTheMembersThatTheLeaderNames() throws Exception {
         beMemberWithALog();
         logMembers("a", "b", "c");
