@@ -147,8 +147,12 @@ class GatewayTlsTest {
     void shouldRefuseClientsWithoutTheRightCertificate() throws Exception {
         start(settings(ClientCertificate.REQUIRED, 0, false), Logins.OPEN);
 
+        // Without jnats, which reports a refusal only when its connection timeout has expired.
+        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            assertThatThrownBy(() -> readToEnd(connect(plain, stranger))).isInstanceOf(IOException.class);
+        }
+        assertThat(closed().reason()).isEqualTo("TLS Handshake Failure");
         assertServed(options(client));
-        assertThatThrownBy(() -> Nats.connect(options(stranger).build())).isInstanceOf(IOException.class);
     }
 
     @Test
@@ -165,7 +169,9 @@ class GatewayTlsTest {
         User other = new User("other.example", null, null, Permissions.ALL, Set.of());
         start(settings(ClientCertificate.IS_LOGIN, 0, false), new Logins(List.of(other), "", TIMEOUT_MILLIS));
 
-        assertThatThrownBy(() -> Nats.connect(options(client).build())).isInstanceOf(IOException.class);
+        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            assertThat(readToEnd(connect(plain, client))).isEqualTo("-ERR 'Authorization Violation'\r\n");
+        }
     }
 
     /** Clients in Python wait for the server's end of TLS before they close the socket. */
@@ -183,15 +189,20 @@ class GatewayTlsTest {
 
     /** @return the secured socket, after the first PONG */
     private Socket login(Socket plain) throws Exception {
+        Socket secured = connect(plain, client);
+        assertThat(new String(secured.getInputStream().readNBytes(6), StandardCharsets.US_ASCII))
+                .isEqualTo("PONG\r\n");
+        return secured;
+    }
+
+    /** Starts TLS with these keys, and sends CONNECT and PING. */
+    private Socket connect(Socket plain, TestKeys keys) throws Exception {
         plain.setSoTimeout(TIMEOUT_MILLIS);
         while (plain.getInputStream().read() != '\n') {
             // INFO
         }
-        Socket secured =
-                client.serverFor(own).getSocketFactory().createSocket(plain, "localhost", server.port(), false);
+        Socket secured = keys.serverFor(own).getSocketFactory().createSocket(plain, "localhost", server.port(), false);
         secured.getOutputStream().write("CONNECT {\"verbose\":false}\r\nPING\r\n".getBytes(StandardCharsets.US_ASCII));
-        assertThat(new String(secured.getInputStream().readNBytes(6), StandardCharsets.US_ASCII))
-                .isEqualTo("PONG\r\n");
         return secured;
     }
 

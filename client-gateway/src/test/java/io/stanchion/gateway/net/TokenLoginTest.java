@@ -3,9 +3,7 @@ package io.stanchion.gateway.net;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -23,6 +21,7 @@ import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.gateway.security.jwt.Operators;
 import io.stanchion.gateway.security.jwt.Trust;
 import io.stanchion.gateway.wire.Credentials;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -145,17 +145,34 @@ class TokenLoginTest {
     void shouldAnswerEveryRefusalAlike() throws Exception {
         Issuer stranger = Issuer.account();
 
-        assertThatThrownBy(() -> Nats.connect(credentials(server.port(), stranger.issueUser(user, FREE), user)))
-                .isInstanceOf(AuthenticationException.class);
-        assertThatThrownBy(() -> Nats.connect(credentials(server.port(), account.issueUser(user, FREE), stranger)))
-                .isInstanceOf(AuthenticationException.class);
-        for (String connect : List.of("{}", "{\"jwt\":\"a.b.c\"}", "{\"user\":\"a\",\"pass\":\"b\"}")) {
-            try (RawClient client = new RawClient(server.port())) {
-                assertThat(client.info()).contains("\"auth_required\":true", "\"nonce\":");
-                client.say("CONNECT " + connect + "\r\nPING\r\n");
-                assertThat(client.readLine()).isEqualTo("-ERR 'Authorization Violation'");
-                assertThat(client.readLine()).isNull();
-            }
+        assertRefused(nonce -> signed(stranger.issueUser(user, FREE), user.sign(nonce)));
+        assertRefused(nonce -> signed(account.issueUser(user, FREE), stranger.sign(nonce)));
+        assertRefused(nonce -> "{}");
+        assertRefused(nonce -> "{\"jwt\":\"a.b.c\"}");
+        assertRefused(nonce -> "{\"user\":\"a\",\"pass\":\"b\"}");
+
+        try (RawClient client = new RawClient(server.port())) {
+            connect(client, nonce -> signed(account.issueUser(user, FREE), user.sign(nonce)));
+            assertThat(client.readLine()).isEqualTo("PONG");
+        }
+    }
+
+    private static String signed(String jwt, String signature) {
+        return "{\"verbose\":false,\"jwt\":\"" + jwt + "\",\"sig\":\"" + signature + "\"}";
+    }
+
+    private static void connect(RawClient client, UnaryOperator<String> optionsForNonce) throws IOException {
+        assertThat(client.info()).contains("\"auth_required\":true", "\"nonce\":");
+        String nonce = client.info().replaceFirst(".*\"nonce\":\"([^\"]+)\".*", "$1");
+        client.say("CONNECT " + optionsForNonce.apply(nonce) + "\r\nPING\r\n");
+    }
+
+    /** Without jnats, which reports a refusal only when its connection timeout has expired. */
+    private void assertRefused(UnaryOperator<String> optionsForNonce) throws IOException {
+        try (RawClient client = new RawClient(server.port())) {
+            connect(client, optionsForNonce);
+            assertThat(client.readLine()).isEqualTo("-ERR 'Authorization Violation'");
+            assertThat(client.readLine()).isNull();
         }
     }
 

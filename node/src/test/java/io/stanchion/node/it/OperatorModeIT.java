@@ -2,9 +2,9 @@ package io.stanchion.node.it;
 
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nats.client.AuthenticationException;
+import io.nats.client.AuthHandler;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -14,6 +14,7 @@ import io.stanchion.node.TestOperator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,17 +37,17 @@ class OperatorModeIT {
         node.close();
     }
 
-    private Connection connect(TestOperator issuer) throws IOException, InterruptedException, GeneralSecurityException {
+    private Connection connect() throws IOException, InterruptedException, GeneralSecurityException {
         return Nats.connect(new Options.Builder()
                 .connectionTimeout(TIMEOUT)
                 .server("nats://127.0.0.1:" + node.nodes().get(0).clientPort())
-                .authHandler(Nats.staticCredentials(issuer.credentials()))
+                .authHandler(Nats.staticCredentials(operator.credentials()))
                 .build());
     }
 
     @Test
     void shouldServeStreamingToTheUsersOfTheAccount() throws Exception {
-        try (Connection connection = connect(operator);
+        try (Connection connection = connect();
                 StreamingConnection session = NatsStreaming.connect(
                         node.clusterId(),
                         "client",
@@ -59,6 +60,19 @@ class OperatorModeIT {
             session.publish("channel", "hello".getBytes(StandardCharsets.UTF_8));
             received.awaitTexts("hello");
         }
-        assertThatThrownBy(() -> connect(new TestOperator())).isInstanceOf(AuthenticationException.class);
+    }
+
+    /** Without jnats, which reports a refusal only when its connection timeout has expired. */
+    @Test
+    void shouldRefuseTheUsersOfAnotherOperator() throws Exception {
+        AuthHandler user = Nats.staticCredentials(new TestOperator().credentials());
+        try (RawNatsClient client = RawNatsClient.silent(node.nodes().get(0).clientPort())) {
+            String nonce = client.nextLine().replaceFirst(".*\"nonce\":\"([^\"]+)\".*", "$1");
+            String signature = Base64.getUrlEncoder()
+                    .withoutPadding()
+                    .encodeToString(user.sign(nonce.getBytes(StandardCharsets.US_ASCII)));
+            client.send("CONNECT {\"jwt\":\"" + new String(user.getJWT()) + "\",\"sig\":\"" + signature + "\"}");
+            assertThat(client.nextLine()).isEqualTo("-ERR 'Authorization Violation'");
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.stanchion.node.system;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -27,6 +26,8 @@ import io.stanchion.node.monitor.FilledNode;
 import io.stanchion.node.monitor.NodeFacts;
 import io.stanchion.node.monitor.Pages;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
@@ -351,14 +352,11 @@ class SystemServicesTest {
         assertThat(next(goes).at("/reason").asText()).isEqualTo("Client Closed");
         assertThat(next(counted).at("/acc").asText()).isEqualTo("OTHER");
 
-        Options wrong = new Options.Builder()
-                .connectionTimeout(TIMEOUT)
-                .server("nats://127.0.0.1:" + gateway.port())
-                .userInfo("mallory", "guess")
-                .noReconnect()
-                .build();
-        assertThatThrownBy(() -> Nats.connect(wrong));
-        assertThat(next(refused).at("/client/user").asText()).isEqualTo("mallory");
+        try (Socket wrong = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
+            String login = "CONNECT {\"user\":\"mallory\",\"pass\":\"guess\"}\r\n";
+            wrong.getOutputStream().write(login.getBytes(StandardCharsets.US_ASCII));
+            assertThat(next(refused).at("/client/user").asText()).isEqualTo("mallory");
+        }
     }
 
     private static JsonNode next(Subscription events) throws Exception {
