@@ -32,7 +32,8 @@
     <excludedGroups>soak,previous-release</excludedGroups>
     <seeds.fresh>0</seeds.fresh>
     <!-- Test JVMs exit before C2 pays off. Tests block threads of the common pool, so its size must not depend on the machine. -->
-    <test.jvm.options>-Xmx1536m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8</test.jvm.options>
+    <test.jvm.options>-Xmx1536m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options}</test.jvm.options>
+    <test.jdk.options/>
     <test.jvms>2</test.jvms>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -480,6 +481,16 @@
         <excludedGroups>previous-release</excludedGroups>
         <seeds.fresh>3</seeds.fresh>
         <archives>all</archives>
+      </properties>
+    </profile>
+    <!-- As in the launcher: without these flags, each test JVM warns about Netty, Protobuf and RocksDB. -->
+    <profile>
+      <id>jdk24</id>
+      <activation>
+        <jdk>[24,)</jdk>
+      </activation>
+      <properties>
+        <test.jdk.options>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jdk.options>
       </properties>
     </profile>
     <!-- A profile, so that a quick build does not download the formatter. -->
