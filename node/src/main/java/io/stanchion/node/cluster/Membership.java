@@ -194,9 +194,22 @@ public final class Membership {
         return past == Past.NONE;
     }
 
-    private boolean isRemovedAccordingToLeader() throws DataDirectoryException {
-        StandingReply leaders = inquiry.askLeader();
-        return leaders != null && leaders.getCommitted() && !leaders.getAwaited() && inquiry.leavesOut(leaders);
+    /** Waits for a leader. A deposed leader may still have an outdated list of members, so one answer without this node is not enough. */
+    private boolean isRemovedAccordingToLeader() throws DataDirectoryException, InterruptedException {
+        int leftOut = 0;
+        while (leftOut <= Promises.ROUNDS_LEFT_OUT) {
+            StandingReply leaders = inquiry.askLeader();
+            if (leaders != null && (leaders.getAwaited() || !inquiry.leavesOut(leaders))) {
+                return false;
+            }
+            if (stopped.getAsBoolean()) {
+                throw new InterruptedException(STOPPED_WAITING);
+            }
+            leftOut = leaders != null && leaders.getCommitted() ? leftOut + 1 : 0;
+            waitFor(LOG_IS_LOST);
+            TimeUnit.MILLISECONDS.sleep(Inquiry.ASK_AGAIN_MILLIS);
+        }
+        return true;
     }
 
     private RemovedNodeException removed() throws DataDirectoryException {

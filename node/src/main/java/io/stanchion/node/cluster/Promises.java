@@ -40,7 +40,7 @@ final class Promises {
     private static final long ASK_AGAIN_MILLIS = 200;
 
     /** Five seconds. A leader without a majority, whose list may be outdated, stops leading earlier. */
-    private static final int ROUNDS_LEFT_OUT = 25;
+    static final int ROUNDS_LEFT_OUT = 25;
 
     private final DataDirectory data;
     private final KnownPlaces others;
@@ -209,7 +209,9 @@ final class Promises {
 
     private boolean leadsWithoutThisNode(String other, StandingReply reply) {
         // A node may be removed before it has received its first configuration entry.
-        return (inLog.isEmpty() || inLog.contains(data.nodeId()))
+        boolean wasMember =
+                inLog.isEmpty() ? data.stage() == DataDirectory.Stage.MEMBER : inLog.contains(data.nodeId());
+        return wasMember
                 && isLeadersList(other, reply)
                 && reply.getMembersList().stream()
                         .noneMatch(member -> member.getNodeId().equals(data.nodeId()));

@@ -74,7 +74,22 @@ class MembershipTest extends MembershipFixture {
     }
 
     @Test
+    void shouldRejoinWithoutALogWhenOnlyADeposedLeaderLeavesItOut() throws Exception {
+        others.node("b").leader = "b";
+        others.node("b").members = List.of("b", "c");
+        others.onCall = () -> {
+            if (others.calls.size() == 3) {
+                others.node("b").members = List.of("a", "b", "c");
+            }
+        };
+        data.enter(DataDirectory.Stage.MEMBER);
+        assertThat(membership("b", "c").mayVote()).isFalse();
+        assertThat(data.stage()).isEqualTo(DataDirectory.Stage.REJOINING);
+    }
+
+    @Test
     void shouldNotRejoinWithoutALogWhenItWasRemovedMeanwhile() throws Exception {
+        others.node("b").upAfter = 2;
         others.node("b").leader = "b";
         others.node("b").members = List.of("b", "c");
         data.enter(DataDirectory.Stage.MEMBER);
