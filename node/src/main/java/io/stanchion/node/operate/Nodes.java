@@ -2,6 +2,7 @@ package io.stanchion.node.operate;
 
 import io.stanchion.node.operate.Operator.OtherNodes;
 import io.stanchion.proto.operate.NodeInfo;
+import io.stanchion.proto.operate.NodesRequest;
 import io.stanchion.proto.operate.OperatorReply;
 import io.stanchion.proto.operate.OperatorRequest;
 import io.stanchion.raftsm.ratis.GroupMember;
@@ -75,6 +76,16 @@ public final class Nodes {
                     .setAddress(member.peerPort() == 0 ? "" : member.host() + ":" + member.peerPort()));
         }
         return reply;
+    }
+
+    /** The last entry that a member knows to be committed; 0 if the member does not answer. */
+    long committedIndexOf(String member) throws InterruptedException {
+        OperatorRequest request = OperatorRequest.newBuilder()
+                .setNodes(NodesRequest.getDefaultInstance())
+                .setPassedOn(true)
+                .build();
+        NodeInfo info = await(ask(member, request), System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS));
+        return info.getAppliedIndex() + info.getEntriesBehind();
     }
 
     private CompletableFuture<NodeInfo> ask(String member, OperatorRequest request) {

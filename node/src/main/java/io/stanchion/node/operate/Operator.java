@@ -18,6 +18,7 @@ public final class Operator {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long RETRY_MILLIS = 100;
+    private static final long APPLY_POLL_MILLIS = 5;
 
     private final String nodeId;
     private final RaftNode raft;
@@ -54,6 +55,9 @@ public final class Operator {
                 return find(request);
             }
             awaitLeader();
+            if (!request.hasPublish()) {
+                awaitCommittedEntries();
+            }
             return operations.perform(request).toBuilder().setNodeId(nodeId).build();
         } catch (RefusedException e) {
             return refusal(e.kind(), String.valueOf(e.getMessage()));
@@ -75,6 +79,19 @@ public final class Operator {
                 throw new RefusedException(Refused.UNAVAILABLE, Questions.NO_LEADER);
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+    }
+
+    /**
+     * Operations look up names in the local replica, and a follower applies entries later than the leader. Without this wait, it might not
+     * know a client that has just connected. The wait is limited, because the log decides in any case.
+     */
+    private void awaitCommittedEntries() throws InterruptedException {
+        String leader = raft.leader();
+        long committed = leader.isEmpty() || leader.equals(nodeId) ? 0 : nodes.committedIndexOf(leader);
+        long end = System.nanoTime() + PATIENCE_NANOS;
+        while (raft.appliedIndex() < committed && System.nanoTime() - end < 0) {
+            TimeUnit.MILLISECONDS.sleep(APPLY_POLL_MILLIS);
         }
     }
 

@@ -95,6 +95,20 @@ class HttpApiIT extends ClusterTestBase {
                 .startsWith("there is no channel");
     }
 
+    /** A follower applies entries some milliseconds after the leader, so several attempts meet that gap. */
+    @Test
+    void shouldSeeItsOwnChangesAtAFollower() throws Exception {
+        TestNode leader = cluster().awaitLeader();
+        TestNode follower = cluster().awaitFollower();
+        for (int i = 0; i < 10; i++) {
+            String channel = "{\"channel\": \"recent-" + i + "\"}";
+            done(leader.post("/api/create-channel", channel));
+            done(follower.post("/api/delete-channel", channel));
+            assertThat(refusal(follower.post("/api/delete-channel", channel), 404))
+                    .startsWith("there is no channel");
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldMoveADurable(Through through) throws Exception {
