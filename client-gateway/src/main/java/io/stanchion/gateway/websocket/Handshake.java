@@ -12,9 +12,7 @@ import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
@@ -28,6 +26,7 @@ import io.stanchion.gateway.security.MistakeLog;
 import io.stanchion.gateway.security.Reason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +39,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class Handshake extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(Handshake.class);
-    private static final int REQUEST_LINE_MAX_BYTES = 4 << 10;
-    private static final int HEADERS_MAX_BYTES = 16 << 10;
     private static final String COMPRESSION =
             "permessage-deflate; server_no_context_takeover; client_no_context_takeover";
+
+    /** For the whole process, like the heap that it protects. Each of them can hold about 100 KB. */
+    private static final Semaphore LARGE_REQUESTS = new Semaphore(128);
 
     private final HandshakeRules rules;
     private final boolean isSecure;
@@ -82,10 +82,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
             long tlsMillis,
             MistakeLog mistakes,
             Function<Visitor, ChannelHandler> newClient) {
-        HttpDecoderConfig limits = new HttpDecoderConfig()
-                .setMaxInitialLineLength(REQUEST_LINE_MAX_BYTES)
-                .setMaxHeaderSize(HEADERS_MAX_BYTES);
-        pipeline.addLast(new HttpRequestDecoder(limits));
+        pipeline.addLast(new RequestDecoder(LARGE_REQUESTS));
         pipeline.addLast(new HttpResponseEncoder());
         pipeline.addLast(new Handshake(rules, tlsMillis > 0, tlsMillis + rules.timeoutMillis(), mistakes, newClient));
     }
@@ -130,7 +127,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
                         isTooLong ? "the request is too long" : "this is not HTTP");
             }
             Agreement agreement = Agreement.on(asked, rules, isSecure);
-            context.pipeline().remove(HttpRequestDecoder.class); // passes on what it has read beyond the request
+            context.pipeline().remove(RequestDecoder.class); // passes on what it has read beyond the request
             if (hasMore) {
                 throw new RefusedException(
                         HttpResponseStatus.BAD_REQUEST, "client sent data before handshake is complete");

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which requests begin a WebSocket, and what the others are answered. */
 class HandshakeTest {
@@ -150,11 +151,29 @@ class HandshakeTest {
         try (WebSocketClient client = new WebSocketClient(HandshakeRules.DEFAULTS)) {
             client.say("GET / HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII));
             byte[] header = ("X: " + "x".repeat(1_000) + "\r\n").getBytes(StandardCharsets.US_ASCII);
-            for (int i = 0; i < 16; i++) {
+            for (int i = 0; i < 32; i++) {
                 assertThat(client.say(header)).isEmpty();
             }
 
             assertThat(client.say(header)).startsWith("HTTP/1.1 431 Request Header Fields Too Large\n");
+        }
+    }
+
+    @Test
+    void shouldAcceptTwentyKilobytesOfCookies() throws Exception {
+        assertThat(answer(HandshakeRules.DEFAULTS, WebSocketClient.REQUEST, "Cookie: a=" + "x".repeat(20 << 10)))
+                .startsWith("HTTP/1.1 101 ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a:b\r\n", " folded\r\n"})
+    void shouldNotKeepManyShortHeaderLines(String line) throws Exception {
+        try (WebSocketClient client = new WebSocketClient(HandshakeRules.DEFAULTS)) {
+            String start = "GET / HTTP/1.1\r\nHost: a\r\n" + line.repeat(126);
+            assertThat(client.say(start.getBytes(StandardCharsets.US_ASCII))).isEmpty();
+
+            assertThat(client.say(line.getBytes(StandardCharsets.US_ASCII))).startsWith("HTTP/1.1 431 ");
+            assertThat(client.socket().isOpen()).isFalse();
         }
     }
 
