@@ -15,9 +15,11 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
 import io.stanchion.gateway.wire.NatsWriter;
 import java.security.SecureRandom;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -175,15 +177,23 @@ final class ClientLogin {
         connection.fail("Authentication Timeout", CloseReason.AUTHENTICATION_TIMEOUT);
     }
 
-    /** Called when TLS has begun. Returns whether a client with this certificate, or without one, may connect. */
-    boolean acceptCertificate(SSLSession session) {
+    /**
+     * Called when TLS has begun.
+     *
+     * @throws CertificateException if a client with this certificate, or without one, may not connect
+     */
+    void acceptCertificate(SSLSession session) throws CertificateException {
+        X509Certificate[] chain;
         try {
-            certificate = session.getPeerCertificates()[0] instanceof X509Certificate shown ? shown : null;
+            chain = Stream.of(session.getPeerCertificates()).toArray(X509Certificate[]::new);
         } catch (SSLPeerUnverifiedException e) {
-            certificate = null; // the client was not asked for one
+            chain = new X509Certificate[0]; // the client was not asked for one
         }
+        certificate = chain.length == 0 ? null : chain[0];
         ServerTls tls = port.tls();
-        return tls == null || tls.admits(certificate);
+        if (tls != null) {
+            tls.checkClient(chain);
+        }
     }
 
     private boolean isCertificateLogin() {

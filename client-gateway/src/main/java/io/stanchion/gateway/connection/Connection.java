@@ -11,6 +11,7 @@ import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.math.BigDecimal;
+import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -235,10 +236,10 @@ public final class Connection {
     /** The client speaks TLS from here on. */
     void onSecured(SSLSession session) {
         vitals.onSecured(session);
-        if (!login.acceptCertificate(session)) {
-            fail(
-                    "TLS handshake error: the certificate is not among tls.pinned_certs",
-                    CloseReason.TLS_HANDSHAKE_FAILURE);
+        try {
+            login.acceptCertificate(session);
+        } catch (CertificateException e) {
+            fail("TLS handshake error: " + e.getMessage(), CloseReason.TLS_HANDSHAKE_FAILURE);
         }
     }
 

@@ -1,20 +1,20 @@
 package io.stanchion.gateway.external;
 
-import io.stanchion.gateway.security.PemFiles;
+import io.stanchion.gateway.security.Authorities;
+import io.stanchion.gateway.security.CertificateSelector;
+import io.stanchion.gateway.security.CertifiedKey;
 import io.stanchion.gateway.security.Reason;
+import io.stanchion.gateway.security.TlsIdentity.Named;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.SecureRandom;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 /** TLS towards the NATS server, from PEM files. The server's name is checked, which neither Java nor the NATS client does by itself. */
 final class ClientTls {
     private static final Logger log = LoggerFactory.getLogger(ClientTls.class);
-    private static final char[] NO_PASSWORD = {};
 
     private ClientTls() {}
 
@@ -38,41 +37,24 @@ final class ClientTls {
         }
     }
 
-    private static KeyManager @Nullable [] keys(ExternalNatsConfig.Tls tls)
-            throws IOException, GeneralSecurityException {
+    private static KeyManager @Nullable [] keys(ExternalNatsConfig.Tls tls) throws IOException {
         if (tls.certificateFile().isEmpty()) {
             return null;
         }
-        Certificate[] chain = PemFiles.certificates("streaming.tls.client_cert", tls.certificateFile());
-        KeyStore store = emptyStore();
-        store.setKeyEntry("client", PemFiles.privateKey("streaming.tls.client_key", tls.keyFile()), NO_PASSWORD, chain);
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, NO_PASSWORD);
-        return factory.getKeyManagers();
+        CertifiedKey own = CertifiedKey.read(
+                new Named("streaming.tls.client_cert", tls.certificateFile()),
+                new Named("streaming.tls.client_key", tls.keyFile()));
+        return new KeyManager[] {new CertificateSelector(List.of(own))};
     }
 
-    private static TrustManager @Nullable [] trust(ExternalNatsConfig.Tls tls)
-            throws IOException, GeneralSecurityException {
+    private static TrustManager @Nullable [] trust(ExternalNatsConfig.Tls tls) throws IOException {
         if (tls.trustsAnybody()) {
             log.warn("STREAM: the certificate of the NATS server is not verified (streaming.tls.skip_verify)");
             return new TrustManager[] {new TrustsAnybody()};
         } else if (tls.authorityFile().isEmpty()) {
             return null; // those that Java trusts
         }
-        KeyStore store = emptyStore();
-        int count = 0;
-        for (Certificate authority : PemFiles.certificates("streaming.tls.client_ca", tls.authorityFile())) {
-            store.setCertificateEntry("authority" + count++, authority);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
-    }
-
-    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        return store;
+        return new TrustManager[] {Authorities.read("streaming.tls.client_ca", tls.authorityFile())};
     }
 
     /** What an operator asks for with {@code skip_verify}. */

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.security;
 
+import io.stanchion.gateway.security.TlsIdentity.Named;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -86,10 +87,10 @@ public final class CertificateAuthority {
     }
 
     public static CertificateAuthority open(Path folder, Instant now) throws IOException {
-        String certificateFile = folder.resolve(CERTIFICATE).toString();
-        String keyFile = folder.resolve(KEY).toString();
-        return new CertificateAuthority(
-                PemFiles.privateKey("authority", keyFile), PemFiles.certificates("authority", certificateFile)[0], now);
+        CertifiedKey own = CertifiedKey.read(
+                new Named("authority", folder.resolve(CERTIFICATE).toString()),
+                new Named("authority", folder.resolve(KEY).toString()));
+        return new CertificateAuthority(own.key(), own.certificate(), now);
     }
 
     /**

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Who may connect to one port, and how clients prove who they are (protocol specification 6.1). Immutable; a reload replaces it as a whole. */
@@ -124,11 +123,22 @@ public final class Logins {
         if (areOpen()) {
             return User.ANYBODY;
         }
-        if (shown.isEmpty()) {
+        if (shown.isEmpty() || namesGuest(shown)) {
             return beforeConnect();
         }
         User claimed = claimed(shown);
         return claimed != null && claimed.mayConnectBy(type) && isProven(claimed, shown, nonce) ? claimed : null;
+    }
+
+    /** Whether the client shows just the name of the user for clients without credentials, and this user has no password. */
+    private boolean namesGuest(Credentials shown) {
+        User guest = noAuthUser.isEmpty() ? null : byName.get(noAuthUser);
+        return guest != null
+                && guest.password() == null
+                && guest.nkey() == null
+                && shown.user().equals(noAuthUser)
+                && shown.password().isEmpty()
+                && shown.nkey().isEmpty();
     }
 
     /** Finds the user that a client's certificate names; null if there is none. The authority that has signed it vouches for the name. */
@@ -136,12 +146,15 @@ public final class Logins {
         if (areOpen()) {
             return User.ANYBODY;
         }
-        return Stream.concat(
-                        CertificateNames.alternatives(certificate).stream().map(byName::get),
-                        users.stream().filter(user -> CertificateNames.isSubject(user.name(), certificate)))
-                .filter(Objects::nonNull)
-                .filter(user -> user.mayConnectBy(type))
+        List<String> names = users.stream()
+                .filter(user -> user.hasName() && user.mayConnectBy(type))
+                .map(User::name)
+                .toList();
+        return AlternativeNames.userNames(certificate).stream()
+                .filter(names::contains)
                 .findFirst()
+                .or(() -> new SubjectName(certificate.getSubjectX500Principal()).findIn(names))
+                .map(byName::get)
                 .orElse(null);
     }
 

@@ -9,13 +9,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,23 +26,31 @@ import java.util.regex.Pattern;
 public final class PemFiles {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN ((?:RSA |EC )?PRIVATE KEY)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\s]+)-----END CERTIFICATE-----");
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "Ed25519");
 
     private PemFiles() {}
 
-    /** All certificates of the file, in its order. At least one. */
+    /** All certificates of the file, in its order. At least one. Other content, such as a private key, is skipped. */
     public static X509Certificate[] certificates(String key, String file) throws IOException {
-        byte[] bytes = read(key, file);
+        List<X509Certificate> found = new ArrayList<>();
+        Matcher block = CERTIFICATE.matcher(new String(read(key, file), StandardCharsets.US_ASCII));
         try {
-            Collection<? extends Certificate> found =
-                    CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(bytes));
-            if (!found.isEmpty()) {
-                return found.toArray(X509Certificate[]::new);
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            while (block.find()) {
+                byte[] der = Base64.getMimeDecoder().decode(block.group(1));
+                found.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der)));
             }
-        } catch (CertificateException e) {
-            throw new IOException(key + ": " + file + " does not contain a certificate in PEM format", e);
+        } catch (CertificateException | IllegalArgumentException e) {
+            throw new IOException(
+                    key + ": certificate " + (found.size() + 1) + " in " + file + " cannot be read: " + Reason.of(e),
+                    e);
         }
-        throw new IOException(key + ": " + file + " does not contain a certificate in PEM format");
+        if (found.isEmpty()) {
+            throw new IOException(key + ": " + file + " does not contain a certificate in PEM format");
+        }
+        return found.toArray(X509Certificate[]::new);
     }
 
     /** The first private key of the file: RSA, EC or Ed25519, without a password. */

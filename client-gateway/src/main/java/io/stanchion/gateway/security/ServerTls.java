@@ -1,40 +1,49 @@
 package io.stanchion.gateway.security;
 
+import io.stanchion.gateway.security.TlsIdentity.Named;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.MessageDigest;
-import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** TLS at a port of this node, made from files. Immutable: a reload makes another one, for new connections. */
 public final class ServerTls {
-    private static final char[] NO_PASSWORD = {};
     private static final String TLS_1_3 = "TLSv1.3";
     private static final String TLS_1_2 = "TLSv1.2";
+    private static final List<String> ECDSA_CURVES = List.of("secp256r1", "secp384r1", "secp521r1");
 
     private final TlsSettings settings;
     private final SSLContext context;
     private final SSLParameters parameters;
     private final X509Certificate certificate;
 
-    private ServerTls(TlsSettings settings, SSLContext context, SSLParameters parameters, X509Certificate certificate) {
+    /** Null for the authorities that Java trusts. */
+    private final @Nullable Authorities authorities;
+
+    private ServerTls(
+            TlsSettings settings,
+            SSLContext context,
+            SSLParameters parameters,
+            X509Certificate certificate,
+            @Nullable Authorities authorities) {
+        this.authorities = authorities;
         this.settings = settings;
         this.context = context;
         this.parameters = parameters;
@@ -47,73 +56,66 @@ public final class ServerTls {
      */
     public static ServerTls load(TlsSettings settings, String block) throws IOException {
         NativeCryptography.begin();
+        List<CertifiedKey> own = new ArrayList<>();
+        for (TlsSettings.Files files : settings.certificates()) {
+            own.add(CertifiedKey.read(
+                    new Named(block + ".cert_file", files.certificate()), new Named(block + ".key_file", files.key())));
+        }
+        String authorityFile = settings.authorityFile();
+        Authorities authorities = authorityFile.isEmpty() ? null : Authorities.read(block + ".ca_file", authorityFile);
+        SSLContext context;
         try {
-            List<X509Certificate> own = new ArrayList<>();
-            KeyManager[] keys = keys(settings, block, own);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, trust(settings.authorityFile(), block), null);
-            X509Certificate first = own.stream()
-                    .min(Comparator.comparing(X509Certificate::getNotAfter))
-                    .orElseThrow();
-            return new ServerTls(settings, context, parameters(settings, block, context), first);
+            context = SSLContext.getInstance("TLS");
+            context.init(
+                    new KeyManager[] {new CertificateSelector(own)},
+                    authorities == null ? null : new TrustManager[] {authorities},
+                    null);
         } catch (GeneralSecurityException e) {
             throw new IOException(block + ": " + Reason.of(e), e);
         }
-    }
-
-    private static KeyManager[] keys(TlsSettings settings, String block, List<X509Certificate> own)
-            throws IOException, GeneralSecurityException {
-        KeyStore store = emptyStore();
-        for (TlsSettings.Files files : settings.certificates()) {
-            X509Certificate[] chain = PemFiles.certificates(block + ".cert_file", files.certificate());
-            store.setKeyEntry(
-                    "own" + own.size(), PemFiles.privateKey(block + ".key_file", files.key()), NO_PASSWORD, chain);
-            own.add(chain[0]);
-        }
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, NO_PASSWORD);
-        return factory.getKeyManagers();
-    }
-
-    private static TrustManager @Nullable [] trust(String authorityFile, String block)
-            throws IOException, GeneralSecurityException {
-        if (authorityFile.isEmpty()) {
-            return null; // the authorities that Java trusts
-        }
-        KeyStore store = emptyStore();
-        for (Certificate authority : PemFiles.certificates(block + ".ca_file", authorityFile)) {
-            store.setCertificateEntry("authority" + store.size(), authority);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
-    }
-
-    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        return store;
-    }
-
-    private static SSLParameters parameters(TlsSettings settings, String block, SSLContext context) throws IOException {
         SSLParameters parameters = context.getDefaultSSLParameters();
         parameters.setProtocols(
                 settings.minVersion().equals(TLS_1_3) ? new String[] {TLS_1_3} : new String[] {TLS_1_3, TLS_1_2});
         parameters.setNeedClientAuth(settings.clientCertificate() != TlsSettings.ClientCertificate.NONE);
-        if (!settings.cipherSuites().isEmpty()) {
-            List<String> supported =
-                    Arrays.asList(context.getSupportedSSLParameters().getCipherSuites());
-            for (String suite : settings.cipherSuites()) {
-                if (!supported.contains(suite)) {
-                    throw new IOException(block + ".cipher_suites: this Java does not have " + suite + "; remove it");
-                }
-            }
-            // As in nats-server, the list is for TLS 1.2 only.
-            Stream<String> ofTls13 = Stream.of(parameters.getCipherSuites()).filter(suite -> !suite.contains("_WITH_"));
-            parameters.setCipherSuites(
-                    Stream.concat(ofTls13, settings.cipherSuites().stream()).toArray(String[]::new));
+        parameters.setCipherSuites(cipherSuites(settings, block, context));
+        if (!settings.curves().isEmpty()) {
+            parameters.setAlgorithmConstraints(groups(settings, own));
         }
-        return parameters;
+        X509Certificate first = own.stream()
+                .map(CertifiedKey::certificate)
+                .min(Comparator.comparing(X509Certificate::getNotAfter))
+                .orElseThrow();
+        return new ServerTls(settings, context, parameters, first, authorities);
+    }
+
+    /** As in nats-server, the setting is for TLS 1.2 only, and its default has only suites with ECDHE. */
+    private static String[] cipherSuites(TlsSettings settings, String block, SSLContext context) throws IOException {
+        List<String> supported = List.of(context.getSupportedSSLParameters().getCipherSuites());
+        for (String suite : settings.cipherSuites()) {
+            if (!supported.contains(suite)) {
+                throw new IOException(block + ".cipher_suites: this Java does not have " + suite + "; remove it");
+            }
+        }
+        Stream<String> defaults = Stream.of(context.getDefaultSSLParameters().getCipherSuites())
+                .filter(suite -> !suite.contains("_WITH_")
+                        || (settings.cipherSuites().isEmpty() && suite.startsWith("TLS_ECDHE_")));
+        return Stream.concat(defaults, settings.cipherSuites().stream())
+                .distinct()
+                .toArray(String[]::new);
+    }
+
+    /** The curves of the settings, and those that ECDSA certificates need: the server's own, and any certificate of a client. */
+    private static KeyExchangeGroups groups(TlsSettings settings, List<CertifiedKey> own) {
+        Set<String> permitted = new HashSet<>(settings.curves());
+        if (settings.clientCertificate() != TlsSettings.ClientCertificate.NONE) {
+            permitted.addAll(ECDSA_CURVES);
+        }
+        for (CertifiedKey key : own) {
+            if (key.certificate().getPublicKey() instanceof ECPublicKey ecdsa) {
+                permitted.add("secp" + ecdsa.getParams().getCurve().getField().getFieldSize() + "r1");
+            }
+        }
+        return new KeyExchangeGroups(permitted);
     }
 
     public TlsSettings settings() {
@@ -139,10 +141,21 @@ public final class ServerTls {
                 .createSocket(connected, connected.getInetAddress().getHostAddress(), connected.getPort(), true);
     }
 
-    /** Whether a client with this certificate may connect; null if it has shown none. */
-    public boolean admits(@Nullable X509Certificate client) {
-        return settings.pinnedKeys().isEmpty()
-                || (client != null && settings.pinnedKeys().contains(fingerprint(client)));
+    /**
+     * Decides after the handshake whether a client may connect. The chain is verified again, because a resumed session skips that, and a
+     * certificate may have expired since the first handshake.
+     *
+     * @param chain of the client; empty if it has shown none
+     * @throws CertificateException with the reason for the log
+     */
+    public void checkClient(X509Certificate[] chain) throws CertificateException {
+        if (chain.length > 0 && authorities != null) {
+            authorities.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+        }
+        Set<String> pinned = settings.pinnedKeys();
+        if (!pinned.isEmpty() && (chain.length == 0 || !pinned.contains(fingerprint(chain[0])))) {
+            throw new CertificateException("the certificate is not among tls.pinned_certs");
+        }
     }
 
     private static String fingerprint(X509Certificate client) {

@@ -15,6 +15,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.NamedParameterSpec;
+import java.util.List;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.net.ssl.X509TrustManager;
@@ -64,7 +65,7 @@ public final class SharedSecret {
         try {
             KeyPair pair = derive(secret, "stanchion cluster " + clusterId, iterations);
             X509Certificate certificate = certificate(pair);
-            return new TlsIdentity(pair.getPrivate(), new X509Certificate[] {certificate}, new Only(certificate));
+            return new TlsIdentity(new CertifiedKey(pair.getPrivate(), List.of(certificate)), new Only(certificate));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Java has no Ed25519 or PBKDF2", e); // both are part of Java 17
         }

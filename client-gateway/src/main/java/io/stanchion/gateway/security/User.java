@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * One who may log in, with a name and a password, a token alone, or a key.
  *
  * @param name of the user; the public key of a user with a key; {@link #TOKEN} for the token
- * @param password null for a user with a key, and for one who logs in with a certificate only
+ * @param password null for a user with a key, for one who logs in with a certificate only, and for a guest
  * @param nkey null for a user with a password
  * @param connectionTypes through which the user may connect; empty for all
  * @param account the name of the account in which the user's clients are
@@ -60,6 +60,11 @@ public record User(
 
     public static User withToken(Password token) {
         return new User(TOKEN, token, null, Permissions.ALL, Set.of());
+    }
+
+    /** False for a key, a token and {@link #ANYBODY}, whose names are placeholders. */
+    boolean hasName() {
+        return nkey == null && !name.isEmpty() && !name.equals(TOKEN);
     }
 
     boolean mayConnectBy(ConnectionType type) {

@@ -46,6 +46,13 @@ class ClientTlsTest {
     }
 
     @Test
+    void shouldRefuseTheKeyOfAnotherCertificate() {
+        assertThatThrownBy(() -> connect(tls(server.keyFile(), server.certificateFile(), "nats.example", false)))
+                .hasMessageContaining("streaming.tls.client_key: ")
+                .hasMessageContaining("is not the key of the certificate");
+    }
+
+    @Test
     void shouldRefuseAServerOfAnotherName() throws Exception {
         assertThatThrownBy(() -> connect(tls(client.keyFile(), server.certificateFile(), "", false)))
                 .isInstanceOf(IOException.class)

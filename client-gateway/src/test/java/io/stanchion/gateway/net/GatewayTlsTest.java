@@ -112,6 +112,25 @@ class GatewayTlsTest {
     }
 
     @Test
+    void shouldKeepItsCertificateIfAReloadHasTheWrongKey() throws Exception {
+        start(settings(ClientCertificate.NONE, 0, false), Logins.OPEN);
+        TlsSettings mismatched = new TlsSettings(
+                List.of(new TlsSettings.Files(own.certificateFile(), stranger.keyFile())),
+                "",
+                ClientCertificate.NONE,
+                "TLSv1.2",
+                List.of(),
+                Set.of(),
+                TIMEOUT_MILLIS,
+                0,
+                false);
+
+        assertThatThrownBy(() -> server.reconfigure(GatewayConfig.defaults().withTls(mismatched)))
+                .hasMessageContaining("is not the key of the certificate");
+        assertServed(options(client));
+    }
+
+    @Test
     void shouldBeginWithTlsIfToldSo() throws Exception {
         start(settings(ClientCertificate.NONE, TlsSettings.ALWAYS, false), Logins.OPEN);
 

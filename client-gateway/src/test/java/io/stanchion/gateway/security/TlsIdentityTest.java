@@ -17,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -87,8 +88,7 @@ class TlsIdentityTest {
         X509Certificate certificate = new JcaX509CertificateConverter()
                 .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signing)));
         return new TlsIdentity(
-                pair.getPrivate(),
-                new X509Certificate[] {certificate},
+                new CertifiedKey(pair.getPrivate(), List.of(certificate)),
                 identity(a).trust());
     }
 
