@@ -33,7 +33,9 @@ record Authorization(List<User> users, boolean isSingle, Duration timeout) {
             parts.add("token: \"" + user.password() + '"');
         } else {
             parts.add("user: " + Kinds.TEXT.show(user.name()));
-            parts.add("password: \"" + user.password() + '"');
+            if (user.password() != null) {
+                parts.add("password: \"" + user.password() + '"');
+            }
         }
         if (!user.permissions().areAll() || user.permissions().responsesMax() != 0) {
             parts.add("permissions: { publish: " + show(user.permissions().publish()) + ", subscribe: "

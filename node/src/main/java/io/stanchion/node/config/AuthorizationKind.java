@@ -21,8 +21,8 @@ final class AuthorizationKind implements Kind<Authorization> {
         Duration timeout = block.take("timeout", new SecondsKind());
         ConfigValue defaults = block.take("default_permissions default_permission permissions");
         Permissions permissions = defaults == null ? Permissions.ALL : new PermissionsReader(faults).read(defaults);
-        User single = single(block);
         List<User> users = new UsersReader(Account.GLOBAL, permissions, faults).read(block.take("users"));
+        User single = single(block, users);
         if (single != null && !users.isEmpty()) {
             block.fault("a user, password or token beside users; write it into the list users");
         } else if (single != null) {
@@ -44,7 +44,7 @@ final class AuthorizationKind implements Kind<Authorization> {
     }
 
     /** The user or the token that stands in the block itself. */
-    private static @Nullable User single(BlockReader block) {
+    private static @Nullable User single(BlockReader block, List<User> listed) {
         String name = block.takeText("user username");
         Password password = UsersReader.password(block, "password pass");
         Password token = UsersReader.password(block, "token");
@@ -53,6 +53,10 @@ final class AuthorizationKind implements Kind<Authorization> {
         }
         if (token != null) {
             return User.withToken(token);
+        }
+        if (name == null && !listed.isEmpty()) {
+            return null; // as in nats-server, a password beside the list has no effect: it is often a variable named
+            // PASS
         }
         if ((name == null) != (password == null)) {
             block.fault("user and password belong together; give both");

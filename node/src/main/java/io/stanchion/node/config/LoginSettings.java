@@ -90,12 +90,15 @@ final class LoginSettings {
     }
 
     private static void checkLogins(Setting<?> setting, Stream<User> users, Values values, Problems problems) {
-        if (users.anyMatch(user -> user.password() == null && user.nkey() == null)) {
+        List<String> guests = List.of(values.get(Settings.NO_AUTH_USER), values.get(WebSocketSettings.NO_AUTH_USER));
+        if (users.anyMatch(user -> user.password() == null
+                && user.nkey() == null
+                && (user.name().isEmpty() || !guests.contains(user.name())))) {
             problems.add(
                     values.placeOf(setting),
                     setting.section().pathOf(setting.name()),
                     "a user needs a name and a password, or an nkey: {user: alice, password: \"...\"}. A name alone is"
-                            + " enough only with tls { verify_and_map: true }");
+                            + " enough only for the no_auth_user, or with tls { verify_and_map: true }");
         }
     }
 
@@ -122,7 +125,7 @@ final class LoginSettings {
 
     /**
      * All who may connect. As in nats-server, users of the system account alone lock nobody out: clients without a login are in the global
-     * account, as if there were no users.
+     * account, as if there were no users. Any block {@code authorization} ends that, even one with only a timeout.
      */
     static List<User> users(Values values) {
         List<User> users = new ArrayList<>(AccountSettings.users(values).toList());

@@ -8,17 +8,36 @@ import io.stanchion.node.config.MisfitException.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a block {@code permissions} (protocol specification 6.2). */
 final class PermissionsReader {
     private static final int ANSWERS_MAX = 1;
     private static final Duration ANSWER_TIME = Duration.ofMinutes(2);
+    private static final Set<String> ALLOWING_KEYS =
+            Set.of("allow", "publish", "pub", "import", "subscribe", "sub", "export");
 
     private final List<Fault> faults;
 
     PermissionsReader(List<Fault> faults) {
         this.faults = faults;
+    }
+
+    /** Warns of each empty list of allowed subjects in a block with users, because its author may believe that it allows nothing. */
+    static void warnOfEmptyLists(String key, ConfigValue value, Problems problems) {
+        if (value instanceof Block block) {
+            block.map().entries().forEach(entry -> warnOfEmptyLists(entry.key(), entry.value(), problems));
+        } else if (value instanceof Listing list) {
+            list.elements().forEach(element -> warnOfEmptyLists("", element, problems));
+            if (list.elements().isEmpty() && ALLOWING_KEYS.contains(key.toLowerCase(Locale.ROOT))) {
+                problems.warn(
+                        value.place(),
+                        key
+                                + ": an empty list restricts nothing, as in nats-server; to allow nothing, write deny: \">\"");
+            }
+        }
     }
 
     Permissions read(ConfigValue value) {
@@ -55,15 +74,21 @@ final class PermissionsReader {
             return SubjectRules.ALL;
         }
         if (!(value instanceof Block)) {
-            return new SubjectRules(entries(key, value, withGroups), List.of());
+            return new SubjectRules(allowed(key, value, withGroups), List.of());
         }
         BlockReader block = new BlockReader(value, faults);
         ConfigValue allow = block.take("allow");
         ConfigValue deny = block.take("deny");
         block.finish();
         return new SubjectRules(
-                allow == null ? null : entries(key + ".allow", allow, withGroups),
+                allow == null ? null : allowed(key + ".allow", allow, withGroups),
                 deny == null ? List.of() : entries(key + ".deny", deny, withGroups));
+    }
+
+    /** Null for all subjects. As in nats-server, an empty list is the same as no list. */
+    private @Nullable List<SubjectRules.Entry> allowed(String key, ConfigValue value, boolean withGroups) {
+        List<SubjectRules.Entry> entries = entries(key, value, withGroups);
+        return entries.isEmpty() ? null : entries;
     }
 
     private List<SubjectRules.Entry> entries(String key, ConfigValue value, boolean withGroups) {
@@ -80,12 +105,6 @@ final class PermissionsReader {
             } catch (IllegalArgumentException e) {
                 faults.add(new Fault(element.place(), key + ": " + e.getMessage()));
             }
-        }
-        if (elements.isEmpty() && !key.endsWith(".deny")) {
-            faults.add(new Fault(
-                    value.place(),
-                    key + ": the list is empty, which means everything in nats-server; write \">\" for everything, or"
-                            + " {deny: \">\"} for nothing"));
         }
         return List.copyOf(entries);
     }

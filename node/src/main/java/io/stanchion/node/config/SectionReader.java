@@ -109,6 +109,8 @@ final class SectionReader {
             values.put(setting, value, place);
             if (value instanceof HostPort address) {
                 readAddress(setting, address, place);
+            } else if (value instanceof Authorization || setting.equals(AccountSettings.ACCOUNTS)) {
+                PermissionsReader.warnOfEmptyLists(entry.key(), entry.value(), problems);
             }
         } catch (MisfitException e) {
             report(setting, entry, e);

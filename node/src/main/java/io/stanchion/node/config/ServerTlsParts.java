@@ -22,6 +22,7 @@ final class ServerTlsParts {
                 mustVerify ? ClientCertificate.REQUIRED : block.clientCertificate(),
                 block.minVersion(),
                 block.cipherSuites(),
+                block.curves(),
                 block.pinnedKeys(),
                 block.timeoutMillis(),
                 block.firstMillis(),

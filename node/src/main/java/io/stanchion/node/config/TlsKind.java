@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -17,6 +18,14 @@ import org.jspecify.annotations.Nullable;
 /** Reads the block {@code tls} of nats-server (protocol specification 6.8). */
 final class TlsKind implements Kind<TlsSettings> {
     private static final long AUTO_MILLIS = 50;
+
+    /** The curves by their names in nats-server, with their names in the TLS registry. */
+    private static final Map<String, String> CURVES =
+            Map.of("X25519", "x25519", "CurveP256", "secp256r1", "CurveP384", "secp384r1", "CurveP521", "secp521r1");
+
+    /** Post-quantum groups that nats-server knows. Java 17 has none of them. */
+    private static final Set<String> HYBRID_GROUPS =
+            Set.of("X25519MLKEM768", "SecP256r1MLKEM768", "SecP384r1MLKEM1024");
 
     @Override
     public TlsSettings read(ConfigValue value) throws MisfitException {
@@ -34,11 +43,13 @@ final class TlsKind implements Kind<TlsSettings> {
                         ? ClientCertificate.IS_LOGIN
                         : Boolean.TRUE.equals(verify) ? ClientCertificate.REQUIRED : ClientCertificate.NONE,
                 minVersion(block),
-                texts("cipher_suites", block.take("cipher_suites ciphers"), faults),
+                cipherSuites(block, faults),
+                curves(block, faults),
                 pins(block, faults),
                 timeout == null ? off.timeoutMillis() : timeout.toMillis(),
                 firstMillis(block),
                 false);
+        readForeignKeys(block);
         block.finish();
         boolean asksForTls = settings.clientCertificate() != ClientCertificate.NONE
                 || !settings.authorityFile().isEmpty()
@@ -52,10 +63,22 @@ final class TlsKind implements Kind<TlsSettings> {
         return settings;
     }
 
+    /** Keys of nats-server that have no effect at a port for clients, or ask for a feature that this server lacks. */
+    private static void readForeignKeys(BlockReader block) {
+        block.take("insecure", Kinds.BOOL);
+        block.take("allow_insecure_cipher_suites", Kinds.BOOL);
+        for (String key : List.of("connection_rate_limit", "ocsp_peer", "verify_cert_and_check_known_urls")) {
+            ConfigValue value = block.take(key);
+            if (value != null && !Demand.isOff(value)) {
+                block.fault(value, key + ": is not supported; remove it");
+            }
+        }
+    }
+
     private static List<Files> certificates(BlockReader block, List<Fault> faults) {
         List<Files> found = new ArrayList<>();
         addCertificate(block, found);
-        ConfigValue more = block.take("certs");
+        ConfigValue more = block.take("certs certificates");
         if (more instanceof Listing list) {
             for (ConfigValue element : list.elements()) {
                 BlockReader inner = new BlockReader(element, faults);
@@ -107,6 +130,24 @@ final class TlsKind implements Kind<TlsSettings> {
         return List.copyOf(texts);
     }
 
+    /** Older versions of nats-server name the suites with ChaCha20 without their hash. */
+    private static List<String> cipherSuites(BlockReader block, List<Fault> faults) {
+        return texts("cipher_suites", block.take("cipher_suites ciphers"), faults).stream()
+                .map(suite -> suite.endsWith("_POLY1305") ? suite + "_SHA256" : suite)
+                .toList();
+    }
+
+    private static List<String> curves(BlockReader block, List<Fault> faults) {
+        List<String> names = texts("curve_preferences", block.take("curve_preferences"), faults);
+        List<String> curves =
+                names.stream().filter(CURVES::containsKey).map(CURVES::get).toList();
+        boolean areKnown = names.stream().allMatch(name -> CURVES.containsKey(name) || HYBRID_GROUPS.contains(name));
+        if (!areKnown || (curves.isEmpty() && !names.isEmpty())) {
+            block.fault("curve_preferences: must be some of " + new TreeSet<>(CURVES.keySet()));
+        }
+        return curves;
+    }
+
     private static Set<String> pins(BlockReader block, List<Fault> faults) {
         Set<String> pins = new TreeSet<>();
         for (String text : texts("pinned_certs", block.take("pinned_certs"), faults)) {
@@ -129,7 +170,7 @@ final class TlsKind implements Kind<TlsSettings> {
             case "true", "yes", "on" -> {
                 return TlsSettings.ALWAYS;
             }
-            case "auto" -> {
+            case "auto", "auto_fallback" -> {
                 return AUTO_MILLIS;
             }
             default -> {
@@ -170,6 +211,14 @@ final class TlsKind implements Kind<TlsSettings> {
         parts.add("min_version: \"" + value.minVersion().replace("TLSv", "") + '"');
         if (!value.cipherSuites().isEmpty()) {
             parts.add("cipher_suites: " + value.cipherSuites());
+        }
+        if (!value.curves().isEmpty()) {
+            parts.add("curve_preferences: "
+                    + CURVES.entrySet().stream()
+                            .filter(curve -> value.curves().contains(curve.getValue()))
+                            .map(Map.Entry::getKey)
+                            .sorted()
+                            .toList());
         }
         if (!value.pinnedKeys().isEmpty()) {
             parts.add("pinned_certs: " + value.pinnedKeys());

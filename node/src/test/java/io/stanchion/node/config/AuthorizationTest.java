@@ -36,6 +36,7 @@ class AuthorizationTest {
     @ValueSource(
             strings = {
                 "authorization { user: ann, password: pw }",
+                "authorization { PASS: pw, users: [{ user: ann, password: $PASS }] }",
                 "authorization { username: ann, pass: pw, timeout: 0.5 }",
                 "authorization { users = [ { user: bob, pass: x }, { user: ann, password: pw } ] }",
                 "authorization { users: [\n {user: ann, password: pw, allowed_connection_types: [STANDARD, websocket]}\n ] }",
@@ -46,6 +47,29 @@ class AuthorizationTest {
 
         assertThat(login(text, "ann", password)).isNotNull();
         assertThat(login(text, "ann", "wrong")).isNull();
+    }
+
+    @Test
+    void shouldNeedNoPasswordForTheNoAuthUser() throws Exception {
+        String text = "no_auth_user: guest, authorization { users: [{ user: guest }] }";
+
+        assertThat(login(text, "", "").name()).isEqualTo("guest");
+        assertThat(login(text, "guest", "").name()).isEqualTo("guest");
+        assertThat(login(text, "guest", "pw")).isNull();
+        assertThat(file.problems(text.replace("}]", "}, { user: ann }]")))
+                .singleElement()
+                .asString()
+                .contains("A name alone");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[]", "{ allow: [] }"})
+    void shouldWarnThatAnEmptyListRestrictsNothing(String rules) throws Exception {
+        String text = "authorization { users: [{ user: ann, password: pw, permissions { publish: " + rules + " } }] }";
+
+        assertThat(login(text, "ann", "pw").permissions().areAll()).isTrue();
+        assertThat(file.load(text).report().warnings())
+                .anyMatch(warning -> warning.contains("an empty list restricts nothing"));
     }
 
     @Test
@@ -102,7 +126,6 @@ class AuthorizationTest {
             authorization { users: [{ user: a }] }                   | a name and a password, or an nkey
             authorization { users: [{ nkey: UABC }] }                | begins with U
             authorization { users: [{ user: a, password: b, permisions: {} }] } | known are user, username
-            authorization { users: [{ user: a, password: b, permissions { publish: [] } }] } | the list is empty
             authorization { users: [{ user: a, password: b, permissions { publish: "a..b" } }] } | is not a subject
             authorization { users: [{ user: a, password: b, permissions { publish: "a q" } }] } | only a subscription
             authorization { users: [{ user: a, password: b, allowed_connection_types: [X] }] } | STANDARD
