@@ -61,6 +61,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final OperatorApi api;
     private final PageThreads threads;
     private final PatientConnections patient;
+    private final RequestThrottle throttle;
     private @Nullable Future<?> deadline;
 
     /** Forgets a login that waits for its turn. */
@@ -68,13 +69,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private boolean isWaitingForRequest;
 
-    /** The client has ended its TLS, so there will be no other request. */
+    /** The client has ended its TLS, or has sent what is no request, so the connection ends after the present answer. */
     private boolean isLastRequest;
 
     /** Of the request that is being answered. The thread that makes the answer reads it. */
     private long arrivalNanos;
 
-    HttpConnection(Pages pages, OperatorApi api, PageThreads threads, PatientConnections patient) {
+    HttpConnection(
+            Pages pages, OperatorApi api, PageThreads threads, PatientConnections patient, RequestThrottle throttle) {
+        this.throttle = throttle;
         this.patient = patient;
         this.pages = pages;
         this.api = api;
@@ -90,15 +93,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         isWaitingForRequest = true;
         abandon = PageThreads.NOTHING;
         closeAfter(REQUEST_SECONDS_MAX, ctx);
-        ctx.read();
-    }
-
-    /** One read of the socket may bring only a part of a request. */
-    @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (isWaitingForRequest) {
-            ctx.read();
-        }
+        throttle.resume();
     }
 
     /** To be called whenever this server begins to wait for the client. */
@@ -118,7 +113,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
+        if (!isWaitingForRequest) {
+            isLastRequest = true; // a broken request line has come together with the end of the body before it
+            return;
+        }
         isWaitingForRequest = false;
+        throttle.pause();
         arrivalNanos = System.nanoTime();
         cancelDeadline(ctx);
         Throwable fault = request.decoderResult().cause();
@@ -168,6 +168,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     /** Closes the connection afterwards: nobody knows where the broken request ends and the next one begins. */
     private void refuse(ChannelHandlerContext ctx, HttpResponseStatus status) {
+        isWaitingForRequest = false;
+        isLastRequest = true;
         FullHttpResponse refusal = response(Page.text(status.code(), "text/plain", status.toString()));
         refusal.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         send(ctx, refusal, ctx.newPromise());
@@ -228,6 +230,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private void send(ChannelHandlerContext ctx, FullHttpResponse response, ChannelPromise taken, long secondsMax) {
         closeAfter(secondsMax, ctx);
+        patient.holdAnswer(ctx, response.content().readableBytes());
         taken.addListener(written -> {
             if (isLastRequest) {
                 ctx.close();
@@ -244,7 +247,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof SslCloseCompletionEvent) {
+        if (event instanceof RequestThrottle.Refusal refusal) {
+            refuse(ctx, refusal.status());
+        } else if (event instanceof SslCloseCompletionEvent) {
             isLastRequest = true;
             if (isWaitingForRequest) {
                 ctx.executor().execute(ctx::close);

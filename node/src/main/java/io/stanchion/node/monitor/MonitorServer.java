@@ -14,7 +14,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
-import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -55,6 +54,7 @@ public final class MonitorServer implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("monitor-io", true), NioIoHandler.newFactory());
     private final ChannelGroup sockets = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final PatientConnections patient = new PatientConnections();
+    private final RequestMemory memory = new RequestMemory();
     private final PageThreads threads = new PageThreads(CONNECTIONS_MAX);
 
     /** Asked for each connection, because a reload may have brought another certificate. Gives null for plain HTTP. */
@@ -139,12 +139,13 @@ public final class MonitorServer implements AutoCloseable {
             engine.setNeedClientAuth(false); // that is for clients of the other port
             socket.pipeline().addLast(new SslHandler(engine));
         }
+        RequestThrottle throttle = new RequestThrottle(memory);
         socket.pipeline()
+                .addLast(throttle)
                 .addLast(new HttpServerCodec(LINE_BYTES_MAX, HEADERS_BYTES_MAX, CHUNK_BYTES_MAX))
                 .addLast(new HttpServerKeepAliveHandler())
                 .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
-                .addLast(new FlowControlHandler())
-                .addLast(new HttpConnection(pages, api, threads, patient));
+                .addLast(new HttpConnection(pages, api, threads, patient, throttle));
     }
 
     /** The actual port, if the configured one was 0 or -1. */

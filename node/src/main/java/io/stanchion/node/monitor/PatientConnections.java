@@ -1,8 +1,9 @@
 package io.stanchion.node.monitor;
 
 import io.netty.channel.ChannelHandlerContext;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -11,8 +12,16 @@ import java.util.Set;
  * connection then. Owned by the event loop of the monitoring port.
  */
 final class PatientConnections {
+    /** Of all answers that clients have not read yet. A single answer may be larger. */
+    static final int ANSWER_BYTES_MAX = 32 << 20;
+
     /** In the order in which the server began to wait. */
     private final Set<ChannelHandlerContext> waiting = new LinkedHashSet<>();
+
+    /** The sizes of the unread answers, in the same order. */
+    private final Map<ChannelHandlerContext, Integer> answers = new LinkedHashMap<>();
+
+    private long answerBytes;
 
     void begin(ChannelHandlerContext connection) {
         end(connection);
@@ -23,17 +32,33 @@ final class PatientConnections {
 
     void end(ChannelHandlerContext connection) {
         waiting.remove(connection);
+        Integer bytes = answers.remove(connection);
+        answerBytes -= bytes == null ? 0 : bytes;
+    }
+
+    /** Called after {@link #begin} if the server waits until an answer is read. Makes room for it by closing the connections with the oldest answers. */
+    void holdAnswer(ChannelHandlerContext connection, int bytes) {
+        if (!waiting.contains(connection)) {
+            return;
+        }
+        while (!answers.isEmpty() && answerBytes + bytes > ANSWER_BYTES_MAX) {
+            close(answers.keySet().iterator().next());
+        }
+        answers.put(connection, bytes);
+        answerBytes += bytes;
     }
 
     /** Returns false if every connection is being served. */
     boolean closeOne() {
-        Iterator<ChannelHandlerContext> first = waiting.iterator();
-        if (!first.hasNext()) {
+        if (waiting.isEmpty()) {
             return false;
         }
-        ChannelHandlerContext longest = first.next();
-        first.remove();
-        longest.close();
+        close(waiting.iterator().next());
         return true;
+    }
+
+    private void close(ChannelHandlerContext connection) {
+        end(connection);
+        connection.close();
     }
 }

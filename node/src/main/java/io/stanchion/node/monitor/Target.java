@@ -13,15 +13,22 @@ import java.util.Deque;
  * @param path without escapes, repeated slashes and dots
  */
 record Target(String path, Query query) {
+    /** A parameter of two bytes takes more than a hundred while its request waits. No page has more than twenty. */
+    private static final int PARAMETERS_MAX = 100;
+
     /**
      * @param text as Netty's decoder has it: one character for each byte
-     * @throws BadQueryException if the path has a broken escape
+     * @throws BadQueryException if the path has a broken escape, or there are too many parameters
      */
     static Target parse(String text) throws BadQueryException {
         String target = new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
         int question = target.indexOf('?');
         String path = question < 0 ? target : target.substring(0, question);
-        return new Target(clean(decode(pathOf(path))), new Query(question < 0 ? "" : target.substring(question + 1)));
+        String query = question < 0 ? "" : target.substring(question + 1);
+        if (query.chars().filter(character -> character == '&').count() >= PARAMETERS_MAX) {
+            throw new BadQueryException("400 Bad Request: the query has more than " + PARAMETERS_MAX + " parameters");
+        }
+        return new Target(clean(decode(pathOf(path))), new Query(query));
     }
 
     /** Whether the page can become large, because it lists subscriptions or has no usual limit. */

@@ -156,6 +156,26 @@ class MonitorServerTest {
     }
 
     @Test
+    void shouldAnswerThousandsOfPipelinedRequests() throws Exception {
+        String answers = ask(start(HOST, -1), "PUT / HTTP/1.1\r\n\r\n".repeat(2_000) + "GET /livez HTTP/1.0\r\n\r\n");
+        assertThat(answers.split("HTTP/1.1 405 ", -1)).hasSize(2_001);
+        assertThat(answers).contains(" 200 OK");
+    }
+
+    @Test
+    void shouldRefuseRequestsThatWouldTakeMuchMoreMemoryThanTheirLength() throws Exception {
+        MonitorServer server = start(HOST, -1);
+        Socket client = connect(server);
+        client.getOutputStream()
+                .write(("GET /healthz HTTP/1.1\r\n" + "a:b\r\n".repeat(4_000)).getBytes(StandardCharsets.US_ASCII));
+        assertThat(client.getInputStream().readNBytes(12))
+                .asString(StandardCharsets.US_ASCII)
+                .isEqualTo("HTTP/1.1 431");
+        assertThat(ask(server, "GET /healthz?" + "a&".repeat(200) + " HTTP/1.0\r\n\r\n"))
+                .contains("more than 100 parameters");
+    }
+
+    @Test
     void shouldTakeCharactersThatNobodyEscaped() throws Exception {
         MonitorServer server = start(HOST, -1);
         for (String odd : List.of("a|b^c{d}\"e\"<f>`g`[h]\\", "größe", "50%", "%zz", "a;b", "a#b")) {
