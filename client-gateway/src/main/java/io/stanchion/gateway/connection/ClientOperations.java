@@ -270,9 +270,9 @@ final class ClientOperations implements NatsSink {
                 writer.writeError("Invalid Subject");
                 return;
             }
-            if (!subscriptions.tryAdd(pattern, group, key)) {
-                login.logViolation("maximum subscriptions exceeded", "this node has no memory for more");
-                writer.writeError("maximum subscriptions exceeded");
+            if (!subscriptions.tryAdd(pattern, group, key, self.user())) {
+                login.logViolation(SubscriptionTable.TOO_MANY, "its share of the memory for subscriptions is used up");
+                writer.writeError(SubscriptionTable.TOO_MANY);
                 return;
             }
         }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * A permission that denies these subjects by name has precedence.
  */
 final class ClientRights {
-    private static final int DECISIONS_MAX = 1024;
+    /** As in nats-server. Each connection has its own, and a client that may publish nothing can fill them too. */
+    private static final int DECISIONS_MAX = 128;
 
     /** Clients choose subjects, and could fill the memory with long ones. Inboxes have less than 100 characters. */
     private static final int REMEMBERED_LENGTH_MAX = 512;

@@ -31,7 +31,7 @@ public final class GatewayState {
     private volatile Bounds bounds;
     private volatile ClientWatch watch = ClientWatch.NONE;
     private final Places places;
-    private final SubscriptionMemory subscriptionMemory = SubscriptionMemory.ofThisProcess();
+    private final SubscriptionMemory subscriptionMemory;
     private final MistakeLog mistakes = new MistakeLog(log::error);
     private final SlowLogins slowLogins = SlowLogins.start("nats-login");
     private final AtomicLong lastId = new AtomicLong();
@@ -61,6 +61,7 @@ public final class GatewayState {
             LongSupplier nanoTime) {
         this.accounts = accounts;
         this.bounds = new Bounds(limits, connectionsMax, tracedBytesMax);
+        this.subscriptionMemory = SubscriptionMemory.ofThisProcess(accounts::peerInterestBytes);
         this.places = new Places(connectionsMax);
         this.saturated = saturated;
         this.interestComplete = interestComplete;

@@ -1,63 +1,103 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.core.Subject;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 
 /**
- * The memory for subscriptions: a quarter of the heap. Each node also knows the subscriptions of all other nodes. So without a limit, one client
- * that subscribes again and again could bring down the whole cluster. Thread-safe.
+ * The memory for subscriptions: a quarter of the heap. Each node also knows the subscriptions of all other nodes, and cannot refuse them. So they count
+ * here too, and a node refuses its own clients when the cluster as a whole has too many. Thread-safe.
+ *
+ * <p>The shares are dynamic thresholds: a connection may hold as much as remains free, a user twice as much, and an account four times as much. So
+ * each of them always leaves memory for the others, however many connections it opens.
  */
 final class SubscriptionMemory {
-    /** Of one subscription without its names, on its own node. */
-    private static final int BASE_BYTES = 700;
-
-    /** Several parts of the router keep a name each. */
-    private static final int COPIES = 4;
-
-    private static final int LARGE_SHARE = 4;
+    private static final int USER_FACTOR = 2;
+    private static final int ACCOUNT_FACTOR = 4;
 
     private final long maxBytes;
-    private final AtomicLong takenBytes = new AtomicLong();
+    private final LongSupplier peerBytes;
+    private final Lock lock = new ReentrantLock();
 
-    SubscriptionMemory(long maxBytes) {
+    // Guarded by the lock
+    private final Map<String, Long> byAccount = new HashMap<>();
+    private final Map<Owner, Long> byUser = new HashMap<>();
+    private long takenBytes;
+
+    /** Who pays for a subscription. The user is empty for clients without a login. */
+    record Owner(String account, String user) {
+        // Written out, because the generated methods of a record take 15 ms at their first call.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Owner that && account.equals(that.account) && user.equals(that.user);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * account.hashCode() + user.hashCode();
+        }
+    }
+
+    /** @param peerBytes what the subscriptions of other nodes take on this one */
+    SubscriptionMemory(long maxBytes, LongSupplier peerBytes) {
         this.maxBytes = maxBytes;
+        this.peerBytes = peerBytes;
     }
 
-    static SubscriptionMemory ofThisProcess() {
-        return new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 4);
-    }
-
-    /** @param imports in which the router makes another subscription each */
-    static long bytes(Subject pattern, @Nullable Subject group, Subject sid, int imports) {
-        long names = (long) pattern.length() + (group == null ? 0 : group.length()) + sid.length();
-        return (1 + imports) * (BASE_BYTES + COPIES * names);
+    static SubscriptionMemory ofThisProcess(LongSupplier peerBytes) {
+        return new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 4, peerBytes);
     }
 
     /**
-     * Returns false if there is not enough. When half of it is taken, clients with many subscriptions get no more, and the others still do.
+     * Returns false if the connection, its user or its account would exceed its share.
      *
-     * @param ownBytes that the client has taken already
+     * @param connectionBytes that the connection has taken already
      */
-    boolean tryTake(long bytes, long ownBytes) {
-        long after = takenBytes.addAndGet(bytes);
-        boolean isEnough = after <= maxBytes / 2 || (after <= maxBytes && ownBytes < maxBytes / LARGE_SHARE);
-        if (!isEnough) {
-            takenBytes.addAndGet(-bytes);
+    boolean tryTake(Owner owner, long bytes, long connectionBytes) {
+        lock.lock();
+        try {
+            long free = maxBytes - peerBytes.getAsLong() - takenBytes - bytes;
+            boolean isEnough = connectionBytes + bytes <= free
+                    && byUser.getOrDefault(owner, 0L) + bytes <= USER_FACTOR * free
+                    && byAccount.getOrDefault(owner.account, 0L) + bytes <= ACCOUNT_FACTOR * free;
+            if (isEnough) {
+                add(owner, bytes);
+            }
+            return isEnough;
+        } finally {
+            lock.unlock();
         }
-        return isEnough;
     }
 
-    /** Takes memory for what cannot be refused. */
-    void take(long bytes) {
-        takenBytes.addAndGet(bytes);
+    void release(Owner owner, long bytes) {
+        lock.lock();
+        try {
+            add(owner, -bytes);
+        } finally {
+            lock.unlock();
+        }
     }
 
-    void release(long bytes) {
-        takenBytes.addAndGet(-bytes);
+    private void add(Owner owner, long bytes) {
+        takenBytes += bytes;
+        add(byUser, owner, bytes);
+        add(byAccount, owner.account, bytes);
     }
 
+    private static <K> void add(Map<K, Long> sums, K key, long bytes) {
+        sums.merge(key, bytes, Long::sum);
+        sums.remove(key, 0L);
+    }
+
+    /** By the clients of this node. */
     long takenBytes() {
-        return takenBytes.get();
+        lock.lock();
+        try {
+            return takenBytes;
+        } finally {
+            lock.unlock();
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.SubscriptionCost;
 import io.stanchion.gateway.wire.NatsWriter;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -16,11 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscriptionTable {
     private static final Subject SYSTEM_GROUP = Subject.of("_sys_");
 
-    /**
-     * Limit of tokens even if the configuration has none. The router goes through a subject by recursion, on every node. A subject with thousands
-     * of tokens could take the whole stack of a thread there.
-     */
-    private static final int TOKENS_MAX = 256;
+    static final String TOO_MANY = "maximum subscriptions exceeded";
 
     private static final int ENDED_MAX = 16;
     private static final int ENDED_LENGTH_MAX = 256;
@@ -31,6 +28,10 @@ final class SubscriptionTable {
     private final Vitals vitals;
     private final ClientRights rights;
     private final SubscriptionMemory memory;
+
+    /** Changes only while nothing is taken. */
+    private SubscriptionMemory.Owner owner = new SubscriptionMemory.Owner("", "");
+
     private long takenBytes;
     private final Map<Subject, ClientSubscription> bySid = new LinkedHashMap<>();
     /** Subjects of the subscriptions that ended last. */
@@ -62,14 +63,14 @@ final class SubscriptionTable {
             return refused(pattern, null) + ", too many tokens";
         }
         if (bySid.size() >= subscriptionsMax()) {
-            return "maximum subscriptions exceeded";
+            return TOO_MANY;
         }
         return null;
     }
 
     private int tokensMax() {
         int given = limits.subscriptionTokensMax();
-        return given > 0 ? Math.min(given, TOKENS_MAX) : TOKENS_MAX;
+        return given > 0 ? Math.min(given, Subject.PATTERN_TOKENS_MAX) : Subject.PATTERN_TOKENS_MAX;
     }
 
     /** The lowest of the limits for all clients, for those of the account, and for this client. */
@@ -120,13 +121,19 @@ final class SubscriptionTable {
         return bySid.get(sid);
     }
 
-    /** Subscribes. Messages may arrive before this returns. Returns false if this node has no memory left for the subscription. */
-    boolean tryAdd(Subject pattern, @Nullable Subject group, Subject sid) {
+    /**
+     * Subscribes. Messages may arrive before this returns. Returns false if the client's share of the memory is too small for the subscription.
+     *
+     * @param user as whom the client has logged in
+     */
+    boolean tryAdd(Subject pattern, @Nullable Subject group, Subject sid, String user) {
+        if (bySid.isEmpty()) {
+            owner = new SubscriptionMemory.Owner(rights.account().name(), user);
+        }
         long bytes = memoryBytes(pattern, group, sid);
-        if (!memory.tryTake(bytes, takenBytes)) {
+        if (!tryTake(bytes)) {
             return false;
         }
-        takenBytes += bytes;
         ClientSubscription subscription = new ClientSubscription(this, writer, sid, pattern, group, rights);
         subscription.charge(bytes);
         bySid.put(sid, subscription);
@@ -139,17 +146,27 @@ final class SubscriptionTable {
     }
 
     private long memoryBytes(Subject pattern, @Nullable Subject group, Subject sid) {
-        return SubscriptionMemory.bytes(pattern, group, sid, rights.account().importsCoveredBy(pattern));
+        long bytes = SubscriptionCost.local(pattern, group, sid);
+        for (Subject imported : rights.account().importedPatterns(pattern)) {
+            bytes += SubscriptionCost.local(imported, group, sid);
+        }
+        return bytes;
     }
 
-    /** Called when the account imports other messages than before. */
+    /** Called when the account imports other messages than before. Ends the subscriptions that would exceed the client's share of the memory now. */
     void onImportsChanged() {
-        for (ClientSubscription subscription : bySid.values()) {
+        for (ClientSubscription subscription : List.copyOf(bySid.values())) {
+            long bytes = memoryBytes(subscription.pattern(), subscription.queueGroup(), subscription.sid());
+            long more = bytes - subscription.memoryBytes();
+            if (more <= 0) {
+                release(-more);
+            } else if (!tryTake(more)) {
+                remove(subscription);
+                writer.writeError(TOO_MANY);
+                continue;
+            }
+            subscription.charge(bytes);
             subscription.subscribeToImports();
-            release(subscription.memoryBytes());
-            subscription.charge(memoryBytes(subscription.pattern(), subscription.queueGroup(), subscription.sid()));
-            memory.take(subscription.memoryBytes());
-            takenBytes += subscription.memoryBytes();
         }
     }
 
@@ -247,9 +264,15 @@ final class SubscriptionTable {
                 .toList();
     }
 
+    private boolean tryTake(long bytes) {
+        boolean isTaken = memory.tryTake(owner, bytes, takenBytes);
+        takenBytes += isTaken ? bytes : 0;
+        return isTaken;
+    }
+
     private void release(long bytes) {
         takenBytes -= bytes;
-        memory.release(bytes);
+        memory.release(owner, bytes);
     }
 
     private void count(int more) {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ public final class Account {
     private static final Interest NOTHING = () -> {};
 
     private final String name;
-    private final Router router = new Router();
+    private final Router router;
     private final AtomicInteger clients = new AtomicInteger();
 
     /** Guarded by the lock of {@link Accounts}. */
@@ -33,8 +34,10 @@ public final class Account {
     private volatile AccountRules rules = AccountRules.NONE;
     private volatile List<ImportedStream> streams = List.of();
 
-    Account(String name) {
+    /** @param onPeerBytes told how many bytes more, or less, the subscriptions of other nodes take here */
+    Account(String name, LongConsumer onPeerBytes) {
         this.name = name;
+        this.router = new Router(onPeerBytes);
     }
 
     public String name() {
@@ -109,13 +112,16 @@ public final class Account {
         return () -> found.forEach(Interest::close);
     }
 
-    /** How many subscriptions in other accounts {@link #subscribeToImports} makes for this pattern. */
-    public int importsCoveredBy(Subject pattern) {
-        int count = 0;
+    /** The patterns of the subscriptions in other accounts that {@link #subscribeToImports} makes for this pattern. */
+    public List<Subject> importedPatterns(Subject pattern) {
+        List<Subject> patterns = new ArrayList<>();
         for (ImportedStream stream : streams) {
-            count += stream.isCoveredBy(pattern) ? 1 : 0;
+            Subject exported = stream.exportedPattern(pattern);
+            if (exported != null) {
+                patterns.add(exported);
+            }
         }
-        return count;
+        return patterns;
     }
 
     /** Called with the lock of {@link Accounts}. Returns whether clients have to subscribe to imports again. */

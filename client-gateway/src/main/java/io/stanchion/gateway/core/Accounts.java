@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ public final class Accounts {
     /** The latest of each Raft group, by the number of the group. Guarded by the lock. */
     private final Map<Integer, Term> terms = new HashMap<>();
 
+    private final AtomicLong peerInterestBytes = new AtomicLong();
     private final Account global;
     private final Account system;
 
@@ -62,7 +64,7 @@ public final class Accounts {
             if (known != null) {
                 return known;
             }
-            Account added = new Account(name);
+            Account added = new Account(name, peerInterestBytes::addAndGet);
             terms.values().forEach(added.router()::onNewTerm);
             listeners.forEach(listener -> listener.accept(added));
             byName.put(name, added);
@@ -95,6 +97,11 @@ public final class Accounts {
         } finally {
             adding.unlock();
         }
+    }
+
+    /** The {@link SubscriptionCost} of all subscriptions of other nodes, in all accounts. */
+    public long peerInterestBytes() {
+        return peerInterestBytes.get();
     }
 
     public boolean contains(String name) {

@@ -53,6 +53,10 @@ final class GroupInterest {
         return places == 0;
     }
 
+    boolean hasPeer(Peer peer) {
+        return Arrays.asList(peers).contains(peer);
+    }
+
     boolean hasPeers() {
         return peers.length > 0;
     }

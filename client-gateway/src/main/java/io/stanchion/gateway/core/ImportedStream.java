@@ -14,9 +14,11 @@ final class ImportedStream {
         this.exporter = exporter;
     }
 
-    /** Whether a client with this pattern gets anything of this import. */
-    boolean isCoveredBy(Subject pattern) {
-        return SubjectMapping.overlap(pattern, definition.mapping().target()) != null;
+    /** What a client's pattern covers of this import, as a pattern of the other account; null if that is nothing. */
+    @Nullable
+    Subject exportedPattern(Subject pattern) {
+        Subject common = SubjectMapping.overlap(pattern, definition.mapping().target());
+        return common == null ? null : back.apply(common);
     }
 
     /**
@@ -26,10 +28,10 @@ final class ImportedStream {
      */
     @Nullable
     Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
-        Subject common = SubjectMapping.overlap(pattern, definition.mapping().target());
-        return common == null
+        Subject exported = exportedPattern(pattern);
+        return exported == null
                 ? null
-                : exporter.subscribe(back.apply(common), queueGroup, Scope.CLUSTER, new Importing(subscriber));
+                : exporter.subscribe(exported, queueGroup, Scope.CLUSTER, new Importing(subscriber));
     }
 
     /** Gives each message the subject that it has in this account. */

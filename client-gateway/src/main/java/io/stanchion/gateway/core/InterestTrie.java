@@ -59,6 +59,23 @@ final class InterestTrie {
         return node == null ? Interests.NONE : node.here();
     }
 
+    /** What {@link #with} would change: the subscriptions that have exactly this pattern. */
+    Interests at(Subject pattern) {
+        byte[] bytes = pattern.array();
+        @Nullable TrieNode node = root;
+        for (int from = 0; node != null && from <= bytes.length; ) {
+            int to = pattern.tokenEnd(from);
+            if (pattern.isToken('>', from, to)) {
+                return node.rest();
+            }
+            node = pattern.isToken('*', from, to)
+                    ? node.star()
+                    : node.children().get(TrieNode.hash(bytes, from, to), bytes, from, to);
+            from = to + 1;
+        }
+        return node == null ? Interests.NONE : node.here();
+    }
+
     private InterestTrie newState(TrieNode changed) {
         return changed == root ? this : new InterestTrie(changed, generation + 1);
     }

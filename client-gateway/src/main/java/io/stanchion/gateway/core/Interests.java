@@ -56,6 +56,15 @@ final class Interests {
         return null;
     }
 
+    /** @param name of a queue group; null for plain subscribers */
+    boolean hasPeer(Peer peer, @Nullable Subject name) {
+        if (name == null) {
+            return Arrays.asList(peers).contains(peer);
+        }
+        GroupInterest group = group(name);
+        return group != null && group.hasPeer(peer);
+    }
+
     Interests withLocal(LocalInterest local) {
         Subject name = local.queueGroup();
         if (name == null) {

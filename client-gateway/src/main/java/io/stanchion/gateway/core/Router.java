@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,20 @@ public final class Router implements MessageBus {
 
     /** By Raft group. */
     private final ConcurrentMap<Integer, Long> latestTerms = new ConcurrentHashMap<>();
+
+    /** The {@link SubscriptionCost} of the interest of each peer. */
+    private final ConcurrentMap<Peer, Long> peerBytes = new ConcurrentHashMap<>();
+
+    private final LongConsumer onPeerBytes;
+
+    public Router() {
+        this(bytes -> {});
+    }
+
+    /** @param onPeerBytes told how many bytes more, or less, the interest of peers takes after a change */
+    Router(LongConsumer onPeerBytes) {
+        this.onPeerBytes = onPeerBytes;
+    }
 
     private record Match(Subject subject, long generation, Interests found) {}
 
@@ -226,15 +241,26 @@ public final class Router implements MessageBus {
 
     /** Sets the number of a peer's subscribers to a pattern; 0 removes them. An invalid pattern is ignored. */
     public void onPeerInterest(Peer peer, Subject pattern, @Nullable Subject queueGroup, int count) {
-        if (pattern.isPattern()) {
-            trie.updateAndGet(old ->
-                    old.with(pattern, interests -> interests.withPeer(peer, queueGroup, Math.max(count, 0))));
+        if (!pattern.isPattern()) {
+            return;
+        }
+        InterestTrie before = trie.getAndUpdate(old ->
+                old.with(pattern, interests -> interests.withPeer(peer, queueGroup, Math.max(count, 0))));
+        boolean isInterested = count > 0;
+        if (before.at(pattern).hasPeer(peer, queueGroup) != isInterested) {
+            long bytes = (isInterested ? 1 : -1) * SubscriptionCost.remote(pattern, queueGroup);
+            peerBytes.merge(peer, bytes, Long::sum);
+            onPeerBytes.accept(bytes);
         }
     }
 
     /** Forgets all interest of a peer. */
     public void onPeerGone(Peer peer) {
         trie.updateAndGet(old -> old.withoutPeer(peer));
+        Long bytes = peerBytes.remove(peer);
+        if (bytes != null) {
+            onPeerBytes.accept(-bytes);
+        }
     }
 
     /** Tells the listener of all present subscriptions with scope CLUSTER before this returns, and then of every change. */

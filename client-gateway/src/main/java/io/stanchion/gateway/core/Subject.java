@@ -10,6 +10,12 @@ import java.util.Arrays;
  * the way in; a subject from a client may hold any byte except blanks and line ends.
  */
 public final class Subject {
+    /**
+     * Limit for the patterns of subscriptions and imports, even if the configuration has none. The router goes through a pattern by recursion, on
+     * every node. A pattern with thousands of tokens could take the whole stack of a thread there.
+     */
+    public static final int PATTERN_TOKENS_MAX = 256;
+
     private final byte[] bytes;
 
     /** Computed when it is first needed, as in {@link String}; 0 before. A race only computes it twice. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How many clients an account may have. */
+/** What a node knows of an account at other nodes: how many clients it has, and what their subscriptions cost. */
 class AccountTest {
     private static final long UNLIMITED = -1;
 
@@ -78,5 +78,23 @@ class AccountTest {
         assertThat(here.tryEnter(UNLIMITED)).isTrue();
 
         assertThat(there.router().clientsElsewhere()).isZero();
+    }
+
+    @Test
+    void shouldKnowWhatTheSubscriptionsOfOtherNodesCost() {
+        Subject pattern = Subject.of("orders.*.>");
+        Subject group = Subject.of("workers");
+        Interest plain = here.router().subscribe(pattern, null, Scope.CLUSTER, message -> true);
+        here.router().subscribe(pattern, group, Scope.CLUSTER, message -> true);
+        Interest member = here.router().subscribe(pattern, group, Scope.CLUSTER, message -> true);
+        long ofGroup = SubscriptionCost.remote(pattern, group);
+        assertThat(accountsOfB.peerInterestBytes()).isEqualTo(SubscriptionCost.remote(pattern, null) + ofGroup);
+
+        plain.close();
+        member.close();
+        assertThat(accountsOfB.peerInterestBytes()).isEqualTo(ofGroup);
+
+        there.router().onPeerGone(a);
+        assertThat(accountsOfB.peerInterestBytes()).isZero();
     }
 }
