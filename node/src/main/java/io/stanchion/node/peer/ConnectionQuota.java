@@ -1,62 +1,147 @@
 package io.stanchion.node.peer;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import io.stanchion.gateway.security.ClientNetwork;
 import io.stanchion.gateway.service.StormLog;
 import io.stanchion.raftsm.transport.TransportSettings;
-import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the connections of each remote address. A TLS handshake may take ten seconds, so a stranger could otherwise open connections until
- * this process has no file descriptors left. A node has less than ten connections to a port of another node. Thread-safe.
+ * Limits the unfinished TLS handshakes at one port, so that strangers cannot take all file descriptors. Thread-safe.
+ *
+ * <p>A member cannot be told from a stranger before its handshake has ended. So at the limit a new connection is admitted, and the oldest handshake of
+ * the {@link ClientNetwork} that has most is closed. Authenticated connections do not count, and are never closed.
  */
 public final class ConnectionQuota implements TransportSettings.Quota {
+    static final int HANDSHAKES_MAX = 1_000;
+
     private static final Logger log = LoggerFactory.getLogger(ConnectionQuota.class);
     private static final StormLog REFUSALS = new StormLog(log::warn);
-    private static final int PER_ADDRESS_MAX = 100;
 
-    /** Of all addresses together, because a stranger may have many. */
-    private static final int CONNECTIONS_MAX = 1_000;
+    /** A flood can bring connections faster than the event loops begin and close their handshakes. */
+    private final Semaphore sockets = new Semaphore(2 * HANDSHAKES_MAX);
 
-    /** With IPv6, each machine can take any number of addresses in its network. So one network gets only half of the connections. */
-    private static final int PER_NETWORK_MAX = CONNECTIONS_MAX / 2;
+    private final Lock lock = new ReentrantLock();
 
-    private static final int NETWORK_BYTES = 8;
+    /** By network, the oldest first; never an empty set. Guarded by the lock, as is their count. */
+    private final Map<Long, Set<Handshake>> unfinished = new LinkedHashMap<>();
 
-    private final Map<InetAddress, Integer> open = new ConcurrentHashMap<>();
+    private int count;
 
     @Override
-    public boolean take(InetAddress from) {
-        boolean hasRoom = count(address -> true) < CONNECTIONS_MAX
-                && (!(from instanceof Inet6Address)
-                        || count(address -> isInSameNetwork(address, from)) < PER_NETWORK_MAX);
-        if (open.merge(from, 1, Integer::sum) <= PER_ADDRESS_MAX && hasRoom) {
-            return true;
+    public boolean tryAdmit(Channel connection, InetAddress from) {
+        if (!sockets.tryAcquire()) {
+            REFUSALS.write("refused a connection to a port for other nodes from {}, because too many arrive", from);
+            return false;
         }
-        release(from);
-        REFUSALS.write("refused a connection to a port for other nodes from {}, because too many are open", from);
-        return false;
+        Handshake handshake = new Handshake(connection, from);
+        connection.pipeline().addFirst(handshake);
+        connection.closeFuture().addListener(closed -> handshake.end());
+        return true;
     }
 
-    private int count(Predicate<InetAddress> which) {
-        return open.entrySet().stream()
-                .filter(entry -> which.test(entry.getKey()))
-                .mapToInt(Map.Entry::getValue)
-                .sum();
+    /** Returns the handshake that must make room for this one, if any. */
+    private @Nullable Handshake add(Handshake added) {
+        lock.lock();
+        try {
+            unfinished
+                    .computeIfAbsent(added.network, first -> new LinkedHashSet<>())
+                    .add(added);
+            if (++count <= HANDSHAKES_MAX) {
+                return null;
+            }
+            Handshake oldest = Collections.max(unfinished.values(), Comparator.comparingInt(Set::size))
+                    .iterator()
+                    .next();
+            remove(oldest);
+            return oldest;
+        } finally {
+            lock.unlock();
+        }
     }
 
-    private static boolean isInSameNetwork(InetAddress one, InetAddress other) {
-        return one instanceof Inet6Address
-                && Arrays.equals(one.getAddress(), 0, NETWORK_BYTES, other.getAddress(), 0, NETWORK_BYTES);
+    private void remove(Handshake removed) {
+        lock.lock();
+        try {
+            Set<Handshake> ofNetwork = unfinished.get(removed.network);
+            if (ofNetwork != null && ofNetwork.remove(removed)) {
+                count--;
+                if (ofNetwork.isEmpty()) {
+                    unfinished.remove(removed.network);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
-    @Override
-    public void release(InetAddress from) {
-        open.computeIfPresent(from, (address, count) -> count == 1 ? null : count - 1);
+    /** One connection until it is authenticated or closed. Owned by its event loop. */
+    private final class Handshake extends ChannelInboundHandlerAdapter {
+        private final Channel connection;
+        private final InetAddress from;
+        private final long network;
+        private boolean hasEnded;
+
+        Handshake(Channel connection, InetAddress from) {
+            this.connection = connection;
+            this.from = from;
+            this.network = ClientNetwork.of(from.getAddress());
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext ctx) {
+            Handshake evicted = hasEnded ? null : add(this);
+            if (evicted != null) {
+                evicted.connection.eventLoop().execute(evicted::abort);
+            }
+            ctx.fireChannelActive();
+        }
+
+        /** Looks for TLS only now, because gRPC adds it to the pipeline when the connection is active. */
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+            SslHandler tls = ctx.pipeline().get(SslHandler.class);
+            if (tls != null) {
+                tls.handshakeFuture().addListener(handshake -> {
+                    if (handshake.isSuccess()) {
+                        end();
+                    }
+                });
+                ctx.pipeline().remove(this);
+            }
+            ctx.fireChannelRead(bytes);
+        }
+
+        private void abort() {
+            if (!hasEnded) {
+                REFUSALS.write(
+                        "closed a connection to a port for other nodes from {}, because too many TLS handshakes are unfinished",
+                        from);
+                connection.close();
+            }
+        }
+
+        private void end() {
+            if (!hasEnded) {
+                hasEnded = true;
+                remove(this);
+                sockets.release();
+            }
+        }
     }
 }

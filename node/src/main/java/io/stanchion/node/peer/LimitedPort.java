@@ -8,7 +8,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.security.NativeCryptography;
-import java.net.InetAddress;
 import java.util.List;
 
 /** The event loops of a gRPC server whose connections are counted by a {@link ConnectionQuota} before anything is read from them. */
@@ -42,9 +41,7 @@ final class LimitedPort implements AutoCloseable {
             }
             NativeCryptography.begin(); // an import or a backup may follow, and Java's own code is too slow for them
             SocketChannel connection = (SocketChannel) accepted.get(accepted.size() - 1);
-            InetAddress from = connection.remoteAddress().getAddress();
-            if (quota.take(from)) {
-                connection.closeFuture().addListener(closed -> quota.release(from));
+            if (quota.tryAdmit(connection, connection.remoteAddress().getAddress())) {
                 return count;
             }
             accepted.remove(accepted.size() - 1);

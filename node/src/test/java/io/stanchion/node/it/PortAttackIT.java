@@ -44,7 +44,7 @@ class PortAttackIT {
     private static final int LINES_MAX = 100;
     private static final long MEMORY_BYTES_MAX = 64 << 20;
 
-    /** The nodes are at 127.0.0.1, and each address has a limit of its own. */
+    /** The nodes are at 127.0.0.1, and the address with most unfinished handshakes loses them first. */
     private static final InetSocketAddress ELSEWHERE = new InetSocketAddress("127.0.0.2", 0);
 
     private final List<Socket> opened = new ArrayList<>();
@@ -137,7 +137,7 @@ class PortAttackIT {
         }
     }
 
-    /** The node closes most of these connections at once. */
+    /** The node closes many of these connections at once. */
     private void attack(int port, long seed) throws GeneralSecurityException {
         List<byte[]> openings = openings(seed);
         for (int i = 0; i < CONNECTIONS; i++) {

@@ -4,6 +4,8 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.peer.PeerTls;
+import io.stanchion.node.peer.SilentStrangers;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -30,6 +32,25 @@ final class RaftStranger {
         assertThat(isAnswered(SocketFactory.getDefault(), port)).isFalse();
         assertThat(isAnswered(tls(), port)).isFalse();
         assertThat(isAnswered(tls(wrong.keyManager()), port)).isFalse();
+    }
+
+    /** A member is answered on a connection from before a flood of silent strangers, and on a new one. */
+    static void assertCannotKeepOut(int port, PeerTls member) throws GeneralSecurityException, IOException {
+        SocketFactory sockets = tls(member.keyManager());
+        try (Socket earlier = sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {
+            earlier.setSoTimeout(TIMEOUT_MILLIS);
+            ping(earlier);
+            try (SilentStrangers ignored = SilentStrangers.exceedingQuota(port)) {
+                assertThat(isAnswered(sockets, port)).isTrue();
+                ping(earlier);
+            }
+        }
+    }
+
+    private static void ping(Socket socket) throws IOException {
+        socket.getOutputStream().write(PING);
+        DataInputStream answer = new DataInputStream(socket.getInputStream());
+        answer.readFully(new byte[answer.readInt()]);
     }
 
     private static boolean isAnswered(SocketFactory sockets, int port) {

@@ -14,6 +14,7 @@ import io.stanchion.gateway.security.TlsIdentity.Named;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.peer.Stranger;
 import io.stanchion.proto.peer.PeerGrpc;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,6 +39,17 @@ class SecuredClusterIT {
         try (TestCluster cluster = TestCluster.start(3, List.of(), List.of(secret))) {
             assertServes(cluster);
             assertKeepsOut(cluster, PeerTls.with(SharedSecret.identity("a guess, and a wrong one", "it-cluster")));
+        }
+    }
+
+    /** In the soak, because the Raft port closes a handshake or an idle connection within seconds. */
+    @Soak
+    @Test
+    void shouldAnswerAMemberAtTheRaftPortWhileStrangersHoldAllHandshakes() throws Exception {
+        String secret = "known to the nodes only";
+        try (TestCluster cluster = TestCluster.start(3, List.of(), List.of("secret: \"" + secret + "\""))) {
+            PeerTls member = PeerTls.with(SharedSecret.identity(secret, "it-cluster"));
+            RaftStranger.assertCannotKeepOut(cluster.awaitLeader().peerPort() + 1, member);
         }
     }
 

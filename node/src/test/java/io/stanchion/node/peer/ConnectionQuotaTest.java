@@ -1,44 +1,74 @@
 package io.stanchion.node.peer;
 
+import static io.stanchion.node.peer.ConnectionQuota.HANDSHAKES_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 class ConnectionQuotaTest {
     private final ConnectionQuota quota = new ConnectionQuota();
 
     @Test
-    void shouldLetANodeInWhileAStrangerHoldsAllHisConnections() {
-        InetAddress stranger = address(1);
-        for (int i = 0; i < 100; i++) {
-            assertThat(quota.take(stranger)).isTrue();
-        }
-        assertThat(quota.take(stranger)).isFalse();
-        assertThat(quota.take(address(2))).isTrue();
+    void shouldAdmitANodeAtTheAddressOfAStrangerWhoHoldsAllHandshakes() throws Exception {
+        List<EmbeddedChannel> strangers = connect(HANDSHAKES_MAX, i -> address(1));
 
-        quota.release(stranger);
+        EmbeddedChannel node = connect(address(1));
 
-        assertThat(quota.take(stranger)).isTrue();
+        assertThat(isOpen(node)).isTrue();
+        assertThat(strangers).filteredOn(each -> !isOpen(each)).containsExactly(strangers.get(0));
     }
 
     @Test
-    void shouldLimitAStrangerWithManyAddresses() {
-        for (int i = 0; i < 1_000; i++) {
-            assertThat(quota.take(address(i))).isTrue();
-        }
-        assertThat(quota.take(address(1_000))).isFalse();
+    void shouldLimitAStrangerWithManyAddresses() throws Exception {
+        List<EmbeddedChannel> strangers = connect(HANDSHAKES_MAX + 10, ConnectionQuotaTest::address);
+
+        assertThat(strangers).filteredOn(each -> !isOpen(each)).isEqualTo(strangers.subList(0, 10));
     }
 
     @Test
-    void shouldLeaveRoomBesideANetworkWithManyAddresses() {
-        for (int i = 0; i < 500; i++) {
-            assertThat(quota.take(address6(1, i))).isTrue();
+    void shouldKeepTheHandshakeOfANodeWhileAnotherNetworkFloodsThePort() throws Exception {
+        EmbeddedChannel node = connect(address6(2, 0));
+
+        List<EmbeddedChannel> strangers = connect(HANDSHAKES_MAX + 10, i -> address6(1, i));
+
+        assertThat(isOpen(node)).isTrue();
+        assertThat(strangers).filteredOn(ConnectionQuotaTest::isOpen).hasSize(HANDSHAKES_MAX - 1);
+    }
+
+    @Test
+    void shouldRefuseConnectionsUntilTheEventLoopsHaveClosedTheSurplus() throws Exception {
+        List<EmbeddedChannel> strangers = connect(2 * HANDSHAKES_MAX, i -> address(1));
+        assertThat(quota.tryAdmit(new EmbeddedChannel(), address(1))).isFalse();
+
+        strangers.get(0).runPendingTasks();
+
+        assertThat(isOpen(connect(address(1)))).isTrue();
+    }
+
+    private List<EmbeddedChannel> connect(int count, IntFunction<InetAddress> from) throws Exception {
+        List<EmbeddedChannel> connections = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            connections.add(connect(from.apply(i)));
         }
-        assertThat(quota.take(address6(1, 500))).isFalse();
-        assertThat(quota.take(address6(2, 0))).isTrue();
-        assertThat(quota.take(address(1))).isTrue();
+        return connections;
+    }
+
+    private EmbeddedChannel connect(InetAddress from) throws Exception {
+        EmbeddedChannel connection = new EmbeddedChannel(false, false);
+        assertThat(quota.tryAdmit(connection, from)).isTrue();
+        connection.register();
+        return connection;
+    }
+
+    private static boolean isOpen(EmbeddedChannel connection) {
+        connection.runPendingTasks();
+        return connection.isOpen();
     }
 
     private static InetAddress address6(int network, int number) {

@@ -9,8 +9,6 @@ import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.security.SharedSecret;
 import io.stanchion.proto.peer.PeerGrpc;
 import java.io.IOException;
-import java.net.Socket;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -69,19 +67,11 @@ class PeerTlsIT {
     }
 
     @Test
-    void shouldCloseConnectionsOfAnAddressThatHasTooMany() throws Exception {
-        List<Socket> silent = new ArrayList<>();
-        try {
-            for (int i = 0; i < 101; i++) {
-                silent.add(new Socket(address.host(), address.port()));
-            }
-            Socket last = silent.get(100);
-            last.setSoTimeout(5_000); // shorter than a TLS handshake may take
-            assertThat(last.getInputStream().read()).isEqualTo(-1);
-        } finally {
-            for (Socket socket : silent) {
-                socket.close();
-            }
+    void shouldCloseUnfinishedHandshakesToAdmitANodeAtTheSameAddress() throws Exception {
+        try (SilentStrangers strangers = SilentStrangers.exceedingQuota(address.port());
+                Stranger node = Stranger.with(secret("known to the nodes only"), address.port())) {
+            assertThat(node.call(METHODS)).doesNotContainValue(Status.Code.UNAVAILABLE);
+            strangers.assertSomeAreClosed();
         }
     }
 

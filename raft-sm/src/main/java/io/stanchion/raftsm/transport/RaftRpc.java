@@ -16,12 +16,10 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.stanchion.raftsm.transport.TransportSettings.Quota;
 import io.stanchion.raftsm.transport.TransportSettings.Security;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;
@@ -343,7 +341,8 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
             connected.add(connection);
             Security security = settings.security().orElse(null);
             if (security != null) {
-                if (!isAdmitted(connection, security.quota())) {
+                if (!security.quota()
+                        .tryAdmit(connection, connection.remoteAddress().getAddress())) {
                     connection.close();
                     return;
                 }
@@ -354,15 +353,6 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
             connection
                     .pipeline()
                     .addLast(new LogConnections(entries.next(), IDLE_SECONDS_MAX), new IncomingCalls(receiver));
-        }
-
-        private boolean isAdmitted(SocketChannel connection, Quota quota) {
-            InetAddress from = connection.remoteAddress().getAddress();
-            if (!quota.take(from)) {
-                return false;
-            }
-            connection.closeFuture().addListener(closed -> quota.release(from));
-            return true;
         }
     }
 }

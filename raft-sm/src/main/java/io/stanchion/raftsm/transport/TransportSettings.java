@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.transport;
 
+import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
@@ -37,12 +38,14 @@ public record TransportSettings(String host, int port, Sockets sockets, Optional
      */
     public record Security(SslContext serving, SslContext calling, Quota quota) {}
 
-    /** Counts connections by remote address. Called by several threads. */
+    /** Limits the connections whose TLS handshake is not complete. Called by several threads. */
     public interface Quota {
-        /** Returns false if the new connection must be closed. It is not counted then. */
-        boolean take(InetAddress from);
-
-        /** A counted connection has ended. */
-        void release(InetAddress from);
+        /**
+         * Counts a new connection until its handshake has succeeded, and may close it before that. To be called before the connection is active, and
+         * before TLS is added to its pipeline.
+         *
+         * @return false if the caller must close the connection. It is not counted then.
+         */
+        boolean tryAdmit(Channel connection, InetAddress from);
     }
 }
