@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,6 +105,34 @@ class LauncherTest {
         assertThat(launch(1, Map.of()))
                 .contains("cannot parse", "the build failed")
                 .doesNotContain("-Xmx");
+    }
+
+    @Test
+    void shouldCreateNoFilesThatEverybodyCanRead() throws Exception {
+        program("java", "umask -S");
+        assertThat(launch(0, Map.of()).strip()).endsWith(",o=");
+    }
+
+    @Test
+    void shouldLoadAnArchiveOnlyFromADirectoryThatOtherUsersCannotChange() throws Exception {
+        program("cksum", "echo 1");
+        Path home = checkout.resolve("home");
+        Path cache = write("home/.cache/stanchion/1.jsa", "").getParent();
+        Map<String, String> variables = Map.of("STANCHION_CACHE", "", "XDG_CACHE_HOME", "", "HOME", home.toString());
+        assertThat(launch(0, variables)).contains("-XX:SharedArchiveFile=" + cache);
+
+        for (Path shared : new Path[] {cache, cache.getParent()}) {
+            Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
+            assertThat(launch(0, variables)).doesNotContain("SharedArchiveFile");
+            Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    @Test
+    void shouldLookForNoArchiveWithoutAHomeDirectory() throws Exception {
+        Map<String, String> traced =
+                Map.of("STANCHION_CACHE", "", "XDG_CACHE_HOME", "", "HOME", "", "SHELLOPTS", "xtrace");
+        assertThat(launch(0, traced)).contains("find_archive").doesNotContain(".cache/stanchion");
     }
 
     private String launch(int status, Map<String, String> variables) throws Exception {

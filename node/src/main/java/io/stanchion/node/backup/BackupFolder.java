@@ -1,6 +1,7 @@
 package io.stanchion.node.backup;
 
 import io.stanchion.node.disk.DurableFile;
+import io.stanchion.node.disk.PrivateDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -49,8 +50,10 @@ public final class BackupFolder implements AutoCloseable {
         if (Files.isDirectory(root) && !Files.exists(root.resolve(BACKUPS)) && !isEmpty(root)) {
             throw new IOException(root + " holds other files; choose an empty directory for the backups");
         }
-        Files.createDirectories(root.resolve(BACKUPS));
-        Files.createDirectories(root.resolve(FILES));
+        PrivateDirectory.create(root);
+        PrivateDirectory.restrict(root);
+        PrivateDirectory.create(root.resolve(BACKUPS));
+        PrivateDirectory.create(root.resolve(FILES));
         FileChannel lockFile =
                 FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         return new BackupFolder(root, locked(root, lockFile, false));

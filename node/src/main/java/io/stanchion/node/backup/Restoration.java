@@ -6,6 +6,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.disk.DataDirectory;
 import io.stanchion.node.disk.DirectoryLock;
 import io.stanchion.node.disk.DurableFile;
+import io.stanchion.node.disk.PrivateDirectory;
 import io.stanchion.node.peer.OperatorCalls;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.raft.RaftSettings;
@@ -61,7 +62,8 @@ public final class Restoration {
         checkConfiguration(backup);
         refuseExistingData();
         refuseRunningCluster();
-        Files.createDirectories(root);
+        PrivateDirectory.create(root);
+        PrivateDirectory.restrict(root);
         try (DirectoryLock alone = DirectoryLock.take(root)) {
             refuseExistingData(); // another process may have restored a backup here meanwhile
             Path work = root.resolve(WORK);

@@ -106,6 +106,7 @@ public final class DataDirectory implements Incarnation, AutoCloseable {
             } else {
                 CipherFile.begin(root, encryption);
             }
+            PrivateDirectory.restrict(root);
             DataDirectory opened = new DataDirectory(root, lock, found, CipherFile.checkOf(encryption));
             opened.identity.change(self ->
                     self.with(self.lives().plus(Math.max(nowMillis, self.lives().incarnation() + 1))));
@@ -159,7 +160,7 @@ public final class DataDirectory implements Incarnation, AutoCloseable {
 
     private static void createWritable(Path root) throws DataDirectoryException {
         try {
-            Files.createDirectories(root);
+            PrivateDirectory.create(root);
         } catch (IOException e) {
             throw new DataDirectoryException(root, "cannot be created", e, "choose another with dir");
         }

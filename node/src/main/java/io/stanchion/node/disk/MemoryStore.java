@@ -13,8 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -101,18 +99,9 @@ public final class MemoryStore implements AutoCloseable {
             lockFile.close();
             return null;
         }
-        Path directory = Files.createDirectory(base.resolve(name), forOwnerOnly(base));
+        Path directory = Files.createDirectory(base.resolve(name), PrivateDirectory.forOwnerOnly(base));
         log.debug("memory store in {}", directory);
         return new MemoryStore(directory, lockFile);
-    }
-
-    /** Other users can read the parent directory, but must not read the messages. */
-    private static FileAttribute<?>[] forOwnerOnly(Path base) {
-        return base.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
-                }
-                : new FileAttribute<?>[0];
     }
 
     public Path directory() {

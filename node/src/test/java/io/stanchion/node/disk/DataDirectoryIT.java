@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which directories a node takes for its own. Whatever it refuses it leaves as it was, and says in one line what to do. */
@@ -44,6 +45,20 @@ class DataDirectoryIT {
             assertThat(data.hasLog()).isFalse();
             assertThat(data.incarnation()).isEqualTo(1_000);
         }
+    }
+
+    @Test
+    void shouldCreateADirectoryForItsOwnerOnly() throws Exception {
+        open().close();
+        assertThat(Files.getPosixFilePermissions(root)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rwxr-xr-x, rwx------", "rwxr-x---, rwxr-x---"})
+    void shouldRestrictADirectoryThatEverybodyCanEnter(String before, String after) throws Exception {
+        Files.setPosixFilePermissions(Files.createDirectories(root), PosixFilePermissions.fromString(before));
+        open().close();
+        assertThat(Files.getPosixFilePermissions(root)).isEqualTo(PosixFilePermissions.fromString(after));
     }
 
     @ParameterizedTest
