@@ -14,9 +14,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
     private static final String INFO = "Nats-Request-Info: ";
     private static final String VERSION = "NATS/1.0";
 
-    /** Imports that form a circle would pass a request on for ever. */
-    private static final int BORDERS_MAX = 16;
-
+    private final Router importer;
     private final Router exporter;
     private final SubjectMapping there;
     private final Import.Answers rules;
@@ -27,13 +25,11 @@ final class ImportedService implements Subscriber, AutoCloseable {
      * Who has asked, as the other account sees it: by name, and without rights. Its own account has given it rights for subjects and channels
      * there, and those of another account can have the same names. So the streaming service refuses what comes from another account.
      *
-     * @param borders between accounts that the request has crossed
+     * @param path on which the request has come
      */
-    record Requester(Sender client, int borders) implements Sender {
-        static Requester beyond(Sender sender) {
-            return sender instanceof Requester before
-                    ? new Requester(before.client, before.borders + 1)
-                    : new Requester(sender, 1);
+    record Requester(Sender client, ImportPath path) implements Sender {
+        static Requester of(Sender sender, ImportPath path) {
+            return new Requester(sender instanceof Requester before ? before.client : sender, path);
         }
 
         @Override
@@ -63,6 +59,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
     }
 
     ImportedService(Import definition, Router importer, Router exporter, LongSupplier nanoTime) {
+        this.importer = importer;
         this.exporter = exporter;
         this.there = definition.mapping().reversed();
         this.rules = definition.answers();
@@ -71,17 +68,23 @@ final class ImportedService implements Subscriber, AutoCloseable {
     }
 
     /**
-     * Passes on what clients publish, and nothing that the cluster itself does.
+     * Passes on what clients publish, and nothing that the cluster itself does. As in nats-server, a request never returns to an account that it has
+     * left.
      *
      * @return false if the other account has no subscriber for the request. The client is then told that there are no responders.
      */
     @Override
     public boolean deliver(Message request) {
         Sender sender = request.sender();
-        Requester requester = sender == null ? null : Requester.beyond(sender);
-        if (requester == null || requester.borders > BORDERS_MAX) {
+        if (sender == null) {
             return false;
         }
+        ImportPath before = ImportPath.of(request);
+        ImportPath path = before.hasLeft(exporter) ? null : before.tryLeave(importer);
+        if (path == null) {
+            return false;
+        }
+        Requester requester = Requester.of(sender, path);
         Subject reply = request.reply();
         Subject crossing = reply == null ? null : replies.open(reply);
         boolean isTaken = exporter.publish(passedOn(request, crossing, requester));

@@ -25,6 +25,7 @@ final class ReplyPaths implements AutoCloseable {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SECRETS_BYTES = 1024;
 
+    private final Router there;
     private final Router here;
     private final Import.Answers rules;
     private final LongSupplier nanoTime;
@@ -52,6 +53,7 @@ final class ReplyPaths implements AutoCloseable {
 
     private ReplyPaths(
             Router there, Router here, Import.Answers rules, LongSupplier nanoTime, @Nullable ReplyPaths opposite) {
+        this.there = there;
         this.here = here;
         this.rules = rules;
         this.nanoTime = nanoTime;
@@ -110,9 +112,16 @@ final class ReplyPaths implements AutoCloseable {
         if (path == null) {
             return false; // a second answer, or one that came too late
         }
+        Sender sender = answer.sender();
+        if (sender != null) {
+            ImportPath hops = ImportPath.of(answer).tryLeave(there);
+            if (hops == null) {
+                return false;
+            }
+            sender = ImportedService.Requester.of(sender, hops);
+        }
         Subject reply = answer.reply();
         Subject back = reply == null || opposite == null ? null : opposite.open(reply);
-        Sender sender = answer.sender() == null ? null : ImportedService.Requester.beyond(answer.sender());
         return here.publish(
                 new Message(path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender));
     }

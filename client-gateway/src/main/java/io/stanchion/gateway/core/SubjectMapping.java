@@ -38,6 +38,9 @@ public final class SubjectMapping {
      * @throws IllegalArgumentException if it has not, or if one of them is not a subject
      */
     public static SubjectMapping of(String source, String target) {
+        if (Math.max(Subject.of(source).tokenCount(), Subject.of(target).tokenCount()) > Subject.PATTERN_TOKENS_MAX) {
+            throw new IllegalArgumentException("has more than " + Subject.PATTERN_TOKENS_MAX + " tokens");
+        }
         List<Integer> wildcards = wildcardsOf(source);
         List<String> plain = new ArrayList<>();
         List<Integer> origins = new ArrayList<>();

@@ -15,6 +15,8 @@ class ImportedServiceTest {
     private final Router shop = accounts.named("SHOP").router();
     private final Router news = accounts.named("NEWS").router();
 
+    private static final Subject SUBJECT = Subject.of("a.b");
+    private static final List<String> OVERLAPPING = List.of(">", "a.*", "*.b", "*.*");
     private static final Sender FREE = new SomeClient("ann", Permissions.ALL, true, 0);
 
     /** The streaming service asks the sender for its rights. An exported subject must not open all channels. */
@@ -37,6 +39,62 @@ class ImportedServiceTest {
             assertThat(sender.permissions()).isEqualTo(Permissions.NONE);
             assertThat(sender.hasListenedTo(Subject.of("in"))).isFalse();
         });
+    }
+
+    @Test
+    void shouldDeliverOnceInEachAccountWhenImportsFormACycle() {
+        importAll("SHOP", "NEWS", List.of(">"));
+        importAll("NEWS", "SHOP", OVERLAPPING);
+        List<Message> inShop = listen("SHOP");
+        List<Message> inNews = listen("NEWS");
+
+        shop.publish(request(SUBJECT, null));
+
+        assertThat(inShop).hasSize(1);
+        assertThat(inNews).hasSize(1);
+    }
+
+    /** Without a limit there would be 4 to the power of 15 copies. */
+    @Test
+    void shouldBoundTheCopiesOfEachPublishWhenImportsOverlapAtEveryStep() {
+        List<List<Message>> received = new ArrayList<>();
+        for (int i = 1; i < 16; i++) {
+            importAll("A" + (i - 1), "A" + i, OVERLAPPING);
+            received.add(listen("A" + i));
+        }
+
+        accounts.named("A0").router().publish(request(SUBJECT, null));
+        accounts.named("A0").router().publish(request(SUBJECT, null));
+
+        assertThat(received.stream().mapToInt(List::size).sum()).isEqualTo(2 * ImportPath.HOPS_MAX);
+    }
+
+    @Test
+    void shouldBringAnAnswerBackThroughAChainOfAccounts() {
+        importAll("SHOP", "BETWEEN", List.of("a.b"));
+        importAll("BETWEEN", "NEWS", List.of("a.b"));
+        List<Message> asked = listen("NEWS");
+        List<Message> answered = new ArrayList<>();
+        shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, answered::add);
+
+        shop.publish(request(SUBJECT, Subject.of("in")));
+        news.publish(request(asked.get(0).reply(), null));
+
+        assertThat(answered).hasSize(1);
+    }
+
+    private void importAll(String importer, String exporter, List<String> patterns) {
+        List<Import> imports = patterns.stream()
+                .map(pattern ->
+                        new Import(Kind.SERVICE, exporter, SubjectMapping.of(pattern, pattern), Answers.DEFAULT))
+                .toList();
+        accounts.change(importer, new AccountRules(AccountRules.Limits.NONE, imports));
+    }
+
+    private List<Message> listen(String account) {
+        List<Message> received = new ArrayList<>();
+        accounts.named(account).router().subscribe(SUBJECT, null, Scope.CLUSTER, received::add);
+        return received;
     }
 
     private static Message request(Subject subject, Subject reply) {

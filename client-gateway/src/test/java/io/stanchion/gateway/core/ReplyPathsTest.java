@@ -55,4 +55,17 @@ class ReplyPathsTest {
         assertThat(first.split("\\.", -1)).hasSize(3);
         assertThat(first.substring(first.indexOf('-'))).isNotEqualTo(second.substring(second.indexOf('-')));
     }
+
+    @Test
+    void shouldAwaitAnAnswerForTheLongestTimeThatAJwtCanName() {
+        Import.Answers endless = new Import.Answers(true, Long.MAX_VALUE / 1_000_000, false);
+        Subject reply = Subject.of("inbox");
+        here.subscribe(reply, null, Scope.CLUSTER, message -> true);
+        try (ReplyPaths patient = new ReplyPaths(there, here, endless, () -> Long.MAX_VALUE / 2)) {
+            Subject first = patient.open(reply);
+            patient.open(reply);
+
+            assertThat(answer(first)).isTrue();
+        }
+    }
 }

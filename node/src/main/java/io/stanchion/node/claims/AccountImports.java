@@ -86,8 +86,20 @@ public final class AccountImports {
         }
     }
 
-    /** Accounts without imports are left alone: most of them may have no client on this node. */
+    /** The JWT is stored already. A failure here would come again at each start of the node, so it only ends the imports of this account. */
     private void renew(Operators source, String key) {
+        try {
+            apply(source, key);
+        } catch (RuntimeException e) {
+            log.error(
+                    "the account {} imports nothing, because its JWT cannot be applied; push a corrected one", key, e);
+            present.remove(key);
+            gateway.accept(key, AccountRules.NONE);
+        }
+    }
+
+    /** Accounts without imports are left alone: most of them may have no client on this node. */
+    private void apply(Operators source, String key) {
         Operators.Imports changed = source.importsOf(key);
         Operators.Imports before = present.get(key);
         if (changed.allowed().isEmpty() && changed.refusals().isEmpty()) {

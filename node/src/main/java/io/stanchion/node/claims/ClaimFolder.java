@@ -8,6 +8,7 @@ import io.stanchion.gateway.security.jwt.Operators;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.config.ResolverConfig.Deletion;
 import io.stanchion.node.disk.DurableFile;
+import io.stanchion.node.disk.PrivateDirectory;
 import io.stanchion.node.disk.Reasons;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -45,7 +46,7 @@ public final class ClaimFolder {
     public static ClaimFolder open(ResolverConfig config, Operators operators) throws IOException {
         ClaimFolder opened = new ClaimFolder(config, operators);
         try {
-            Files.createDirectories(opened.folder);
+            PrivateDirectory.create(opened.folder);
             opened.fill(operators);
         } catch (IOException e) {
             throw new IOException("resolver.dir: " + config.folder() + " cannot be used: " + Reasons.of(e), e);
@@ -91,11 +92,10 @@ public final class ClaimFolder {
     }
 
     /** A file that is of no use does not keep the other accounts from connecting. */
-    private static void read(Path file, Operators operators, Deletions deletions) throws IOException {
+    private static void read(Path file, Operators operators, Deletions deletions) {
         try {
-            AccountJwt account = operators
-                    .trust()
-                    .read(Files.readString(file).strip(), Clock.systemUTC().instant());
+            AccountJwt account =
+                    operators.trust().read(JwtFile.read(file), Clock.systemUTC().instant());
             if (!file.getFileName().toString().equals(account.head().subject() + SUFFIX)) {
                 throw new TokenException("belongs to another account than its name says");
             }
@@ -116,7 +116,7 @@ public final class ClaimFolder {
 
     private void write(AccountJwt account) throws IOException {
         Path file = file(account.head().subject());
-        if (!Files.exists(file) || !Files.readString(file).strip().equals(account.token())) {
+        if (!JwtFile.holds(file, account.token())) {
             DurableFile.replace(file, account.token());
         }
     }

@@ -40,8 +40,8 @@ final class Deletions {
         Deletions found = new Deletions(folder);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
             for (Path file : files) {
-                String token = Files.readString(file).strip();
                 try {
+                    String token = JwtFile.read(file);
                     found.add(token, DeleteRequest.decode(token, trust));
                 } catch (TokenException e) {
                     log.warn("the deletion in {} does not count: its JWT {}", file, e.getMessage());

@@ -92,4 +92,24 @@ class AccountImportsTest {
 
         assertThat(importsOfShop()).isZero();
     }
+
+    @Test
+    void shouldServeOtherAccountsWhenTheImportsOfOneCannotBeApplied() throws Exception {
+        NKey broken = TestOperator.newAccount();
+        know(news, 1, ",\"exports\":[{\"type\":\"stream\",\"subject\":\"news\"}]");
+        know(shop, 1, importOf(""));
+        know(broken, 1, importOf(""));
+        inForce.clear();
+        AccountImports restarted = new AccountImports((account, rules) -> {
+            if (account.equals(TestOperator.id(broken)) && !rules.imports().isEmpty()) {
+                throw new IllegalStateException("cannot be applied");
+            }
+            inForce.put(account, rules.imports());
+        });
+
+        restarted.follow(operators);
+
+        assertThat(importsOfShop()).isEqualTo(1);
+        assertThat(inForce.get(TestOperator.id(broken))).isEmpty();
+    }
 }

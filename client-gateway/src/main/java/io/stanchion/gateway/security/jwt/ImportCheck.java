@@ -124,9 +124,8 @@ final class ImportCheck {
             throw new TokenException("the activation is revoked");
         }
         activation.checkTime(now, Failure.REFUSED);
-        if (activation.expires() > 0) {
-            Instant end = Instant.ofEpochSecond(activation.expires());
-            until = end.isBefore(until) ? end : until;
+        if (activation.end().isBefore(until)) {
+            until = activation.end();
         }
     }
 }

@@ -32,7 +32,7 @@ public record Jwt(
         List<String> tags,
         String issuerAccount,
         Fields content) {
-    static final int BYTES_MAX = 1 << 20;
+    public static final int BYTES_MAX = 1 << 20;
 
     private static final int VERSION_MAX = 2;
 
@@ -133,6 +133,11 @@ public record Jwt(
                 .filter(line -> line.startsWith("eyJ"))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** When this JWT expires; {@link Instant#MAX} if it never does, or later than that. */
+    Instant end() {
+        return expires > 0 && expires < Instant.MAX.getEpochSecond() ? Instant.ofEpochSecond(expires) : Instant.MAX;
     }
 
     /** @param expired why, if the time is over */

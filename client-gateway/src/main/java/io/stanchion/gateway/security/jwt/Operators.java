@@ -13,6 +13,7 @@ import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.Credentials;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -122,7 +123,7 @@ public final class Operators implements TokenCheck {
                         permissions == null ? Permissions.ALL : permissions,
                         types,
                         account.head().subject()),
-                earliest(end, user.expires(), account.head().expires()),
+                Collections.min(List.of(end, user.end(), account.head().end())),
                 limits(rights, account.limits()),
                 proof);
     }
@@ -195,16 +196,6 @@ public final class Operators implements TokenCheck {
             throw new TokenException("the user JWT has rights of its own, but it is signed with a scoped key");
         }
         return Template.fill(scope.get(), user.head(), account.head());
-    }
-
-    private static Instant earliest(Instant end, long... expires) {
-        Instant earliest = end;
-        for (long seconds : expires) {
-            if (seconds > 0 && earliest.getEpochSecond() > seconds) {
-                earliest = Instant.ofEpochSecond(seconds);
-            }
-        }
-        return earliest;
     }
 
     private static Pass.Limits limits(Rights user, AccountJwt.Limits account) {

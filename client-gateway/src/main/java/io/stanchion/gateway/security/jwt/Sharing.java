@@ -39,7 +39,7 @@ record Sharing(List<Export> exports, List<Wish> imports) {
                     Subject.of(fields.text("subject")),
                     fields.flag("token_req"),
                     fields.object("revocations").numbers(),
-                    (int) Math.min(fields.number("account_token_position", 0), Integer.MAX_VALUE),
+                    (int) Math.max(0, Math.min(fields.number("account_token_position", 0), Integer.MAX_VALUE)),
                     answers.isEmpty() || answers.equalsIgnoreCase("singleton"),
                     nanos <= 0 ? ANSWER_MILLIS : Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos)));
         }

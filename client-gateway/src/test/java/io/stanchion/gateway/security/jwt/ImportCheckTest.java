@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the JWTs of two accounts let the clients of one see of the other. */
 class ImportCheckTest {
@@ -143,5 +145,26 @@ class ImportCheckTest {
 
         book.put(AccountJwt.decode(operator.issueAccount(news, export + "100" + keys)));
         assertRefused(withActivation(token), "is revoked");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {Long.MIN_VALUE, -1, 31_556_889_864_403_199L, 31_556_889_864_403_200L, Long.MAX_VALUE})
+    void shouldTakeAnActivationWithAnExtremeEndAsEndless(long end) throws Exception {
+        newsExports("{'subject':'news.*','type':'stream','token_req':true,'response_threshold':" + end + "}");
+
+        Operators.Imports found = withActivation(activation(news, shop, "news.*", ",'exp':" + end));
+
+        assertThat(found.allowed()).hasSize(1);
+        assertThat(found.until()).isEqualTo(Instant.MAX);
+    }
+
+    /** The router would overflow the stack, also at each start of a node that has stored the JWT. */
+    @Test
+    void shouldRefuseASubjectWithThousandsOfTokens() throws Exception {
+        newsExports("{'subject':'>','type':'service'}");
+
+        assertRefused(
+                shopImports("{'type':'service','account':'NEWS','subject':'" + "a.".repeat(20_000) + "a'}"),
+                "the subject is invalid");
     }
 }
