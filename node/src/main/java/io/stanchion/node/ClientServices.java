@@ -22,6 +22,7 @@ import io.stanchion.node.claims.AccountImports;
 import io.stanchion.node.claims.Answers;
 import io.stanchion.node.claims.ClaimFolder;
 import io.stanchion.node.claims.ClaimRequests;
+import io.stanchion.node.claims.MemoryClaims;
 import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.CommonLevel;
 import io.stanchion.node.config.AccountsConfig;
@@ -97,6 +98,9 @@ final class ClientServices {
 
     private final GatewayServer gateway;
 
+    /** Of the system account. */
+    private final Router system;
+
     /** Null unless the JWTs of accounts are in a folder. */
     private final @Nullable ClaimRequests claims;
 
@@ -126,6 +130,7 @@ final class ClientServices {
         this.config = config;
         this.configuredAccounts = Set.copyOf(config.accounts().rules().keySet());
         this.moreStreaming = config.accounts().moreStreaming();
+        this.system = accounts.system().router();
         this.replica = replica;
         this.timers = timers;
         this.closing = closing;
@@ -166,7 +171,7 @@ final class ClientServices {
             this.access = own;
             this.gateway =
                     GatewayServer.prepare(config.gateway(), accounts, replica.log()::isSaturated, links::isComplete);
-            this.claims = newClaims(accounts.system().router());
+            this.claims = newClaims();
         }
         this.imports = new AccountImports(gateway::change);
         followOperators();
@@ -184,13 +189,16 @@ final class ClientServices {
     }
 
     /** Reads the folder with the accounts whose clients may connect. Null if there is none. */
-    private @Nullable ClaimRequests newClaims(Router system) throws IOException {
+    private @Nullable ClaimRequests newClaims() throws IOException {
         ResolverConfig resolver = config.accounts().resolver();
         if (!resolver.hasFolder() || !(gateway.logins().tokens() instanceof Operators operators)) {
             return null;
         }
-        return new ClaimRequests(
-                ClaimFolder.open(resolver, operators), system, new Answers(gateway.serverName(), gateway.serverId()));
+        return new ClaimRequests(ClaimFolder.open(resolver, operators), system, newAnswers());
+    }
+
+    private Answers newAnswers() {
+        return new Answers(gateway.serverName(), gateway.serverId());
     }
 
     private ClientPaths newPaths(Accounts accounts) {
@@ -279,6 +287,11 @@ final class ClientServices {
         closing.add("gateway", gateway);
         if (claims != null) {
             closing.add("requests for accounts", claims).start(timers);
+        } else if (own != null && gateway.logins().tokens() instanceof Operators) {
+            closing.add(
+                    "requests for accounts",
+                    MemoryClaims.serve(
+                            system, newAnswers(), () -> gateway.logins().tokens()));
         }
         var unused = timers.scheduleWithFixedDelay(
                 new PeriodicTask("sending acks again", acks.book()::look),

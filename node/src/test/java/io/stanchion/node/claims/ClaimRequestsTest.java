@@ -34,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code nsc push} and its relatives ask for, and how nodes learn what they have missed. */
 class ClaimRequestsTest {
@@ -190,5 +192,50 @@ class ClaimRequestsTest {
 
         assertThat(ask("$SYS.REQ.CLAIMS.PACK", "")).isEmpty();
         assertThat(ask("$SYS.REQ.CLAIMS.PACK", "with deletions")).isEqualTo(deletion);
+    }
+
+    @Test
+    void shouldStartWithDamagedFilesInItsFolder() throws Exception {
+        byte[] noText = {(byte) 0xff, (byte) 0xfe, 0};
+        Path own = Files.createDirectories(folder.resolve("b"));
+        Files.write(own.resolve(operator.accountId() + ".jwt"), noText);
+        Files.write(own.resolve("some.deletion"), noText);
+        Files.write(own.resolve("long.jwt"), new byte[2 << 20]);
+        Files.createDirectory(own.resolve("folder.jwt"));
+        Operators preloaded = newOperators();
+        preloaded.accounts().put(AccountJwt.decode(operator.accountJwt()));
+
+        serve("b", preloaded).close();
+
+        assertThat(own.resolve(operator.accountId() + ".jwt")).hasContent(operator.accountJwt());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$SYS.ACCOUNT.", "$SYS.REQ.ACCOUNT."})
+    void shouldTakeAnUpdateAtTheSubjectOfItsAccount(String prefix) throws Exception {
+        String id = operator.accountId();
+
+        assertThat(ask(prefix + "other.CLAIMS.UPDATE", operator.accountJwt())).contains("another account");
+        assertThat(ask(prefix + id + ".CLAIMS.UPDATE", operator.accountJwt())).contains("jwt updated");
+        assertThat(operators.accounts().find(id)).isNotNull();
+    }
+
+    @Test
+    void shouldUpdateOnlyPreloadedAccountsWithoutAFolder() throws Exception {
+        requests.close();
+        NKey account = TestOperator.newAccount();
+        String subject = "$SYS.ACCOUNT." + TestOperator.id(account) + ".CLAIMS.UPDATE";
+        String later = operator.accountJwt(account, 200);
+
+        try (MemoryClaims ignored = MemoryClaims.serve(system, new Answers("a", "N"), () -> operators)) {
+            assertThat(ask(subject, later)).contains("not in resolver_preload");
+            operators.accounts().put(AccountJwt.decode(operator.accountJwt(account, 100)));
+
+            assertThat(ask(subject, new TestOperator().accountJwt(account, 300)))
+                    .contains("not signed by an operator");
+            assertThat(ask(subject, later)).contains("jwt updated");
+            assertThat(ask(subject, operator.accountJwt(account, 150))).contains("before the one");
+        }
+        assertThat(operators.accounts().find(TestOperator.id(account)).token()).isEqualTo(later);
     }
 }

@@ -27,9 +27,13 @@ class OperatorModeIT {
     @BeforeEach
     void start() throws IOException, GeneralSecurityException {
         operator = new TestOperator();
+        node = startNode("");
+    }
+
+    private TestCluster startNode(String moreSettings) throws IOException {
         String settings = "operator: " + operator.operatorJwt("") + "\nresolver: MEMORY\nresolver_preload { "
                 + operator.accountId() + ": " + operator.accountJwt() + " }\n";
-        node = TestCluster.startWith(TestCluster.LONG_LOGIN_TIMEOUT + settings, 1);
+        return TestCluster.startWith(TestCluster.LONG_LOGIN_TIMEOUT + settings + moreSettings, 1);
     }
 
     @AfterEach
@@ -59,6 +63,20 @@ class OperatorModeIT {
             session.subscribe("channel", received, options().build());
             session.publish("channel", "hello".getBytes(StandardCharsets.UTF_8));
             received.awaitTexts("hello");
+        }
+    }
+
+    @Test
+    void shouldTakeAnUpdateOfAnAccountFromAUserOfTheSystemAccount() throws Exception {
+        node.close();
+        node = startNode("system_account: " + operator.accountId() + "\n");
+
+        try (Connection connection = connect()) {
+            String subject = "$SYS.ACCOUNT." + operator.accountId() + ".CLAIMS.UPDATE";
+            byte[] token = operator.accountJwt().getBytes(StandardCharsets.US_ASCII);
+            assertThat(connection.request(subject, token, TIMEOUT).getData())
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("jwt updated");
         }
     }
 
