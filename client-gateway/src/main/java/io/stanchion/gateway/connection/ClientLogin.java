@@ -260,11 +260,10 @@ final class ClientLogin {
     }
 
     private void concludeToken(TokenLogin.Finding finding, Credentials shown, long startNanos, Runnable onAccepted) {
-        if (connection.isClosed()) {
-            return;
-        }
         Pass pass = finding.pass();
-        token.begin(pass);
+        if (!connection.isClosed()) {
+            token.begin(pass);
+        }
         refusal = finding.refusal();
         conclude(shown, pass == null ? null : pass.user(), startNanos, onAccepted);
     }
@@ -281,6 +280,9 @@ final class ClientLogin {
 
     private void conclude(Credentials shown, @Nullable User proven, long startNanos, Runnable onAccepted) {
         comparison = null; // it holds the password
+        if (proven == null) {
+            logRefusal(shown);
+        }
         if (connection.isClosed()) {
             return;
         }
@@ -298,10 +300,12 @@ final class ClientLogin {
             connection.resume();
             return;
         }
+        if (proven != null) {
+            logRefusal(shown);
+        }
         connection.pause();
         long passed = TimeUnit.NANOSECONDS.toMillis(gateway.nanoTime() - startNanos);
-        timeLimit =
-                lane.loop().schedule(() -> refuse(shown), Math.max(0, REFUSAL_MILLIS - passed), TimeUnit.MILLISECONDS);
+        timeLimit = lane.loop().schedule(this::refuse, Math.max(0, REFUSAL_MILLIS - passed), TimeUnit.MILLISECONDS);
     }
 
     /** Another CONNECT may bring the client into another account. */
@@ -322,7 +326,12 @@ final class ClientLogin {
         }
     }
 
-    private void refuse(Credentials shown) {
+    private void refuse() {
+        connection.fail("Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
+    }
+
+    /** Does not wait for the delayed answer: a client that guesses passwords resets the connection as soon as the answer is late. */
+    private void logRefusal(Credentials shown) {
         claimedUser = shown.nkey().isEmpty() ? shown.user() : shown.nkey();
         String claimed = "";
         if (!refusal.isEmpty()) {
@@ -335,7 +344,7 @@ final class ClientLogin {
         } else if (!shown.user().isEmpty()) {
             claimed = " - User " + NatsWriter.quoted(shown.user());
         }
-        connection.failLogin("authentication error" + claimed);
+        gateway.mistakes().write(name + " - authentication error" + claimed);
     }
 
     /** Called after a reload of the configuration. Returns whether the client stays and may do other things than before. */

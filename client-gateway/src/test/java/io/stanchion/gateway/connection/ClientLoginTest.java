@@ -8,13 +8,18 @@ import io.stanchion.gateway.security.Logins;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.SlowLogins;
 import io.stanchion.gateway.security.User;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Appender;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.junit.jupiter.api.Test;
 
-/** A reload while a bcrypt comparison is in progress on another thread. */
+/** What happens between CONNECT and its answer: a reload, or the end of the connection. */
 class ClientLoginTest {
     private final User ann = User.withPassword("ann", Password.of("pw"));
 
@@ -30,6 +35,24 @@ class ClientLoginTest {
     @Test
     void shouldAcceptAUserWhoIsKeptByAReloadDuringTheLogin() throws Exception {
         assertThat(loginOfBobDuringReloadTo(ann, bob)).isEqualTo("PONG\r\n");
+    }
+
+    @Test
+    void shouldLogAWrongPasswordOfAClientThatLeavesBeforeTheAnswer() {
+        StringWriter lines = new StringWriter();
+        Appender appender =
+                WriterAppender.newBuilder().setName("lines").setTarget(lines).build();
+        Logger logger = (Logger) LogManager.getRootLogger();
+        appender.start();
+        logger.addAppender(appender);
+        try (EmbeddedClient client = new EmbeddedClient(new Accounts(), logins(ann))) {
+            client.write("CONNECT {\"user\":\"ann\",\"pass\":\"guess\"}\r\n");
+            assertThat(client.read()).isEmpty();
+        } finally {
+            logger.removeAppender(appender);
+        }
+
+        assertThat(lines.toString()).containsOnlyOnce("authentication error - User \"ann\"");
     }
 
     /** Blocks both login threads until the reload is done. Then one of them runs the comparison, and a marker task after it. */
