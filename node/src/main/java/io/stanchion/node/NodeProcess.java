@@ -12,6 +12,7 @@ import io.stanchion.node.config.NodeConfig.Store;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.external.OutsideFault;
 import io.stanchion.node.log.LogSetup;
+import io.stanchion.node.process.ContactFile;
 import io.stanchion.node.process.Parting;
 import io.stanchion.node.process.ProcessFiles;
 import io.stanchion.node.process.ProcessSignals;
@@ -55,6 +56,7 @@ final class NodeProcess implements NodeEvents {
 
     private final Program program;
     private final NodeConfig config;
+    private final ContactFile contact = new ContactFile();
     private final Reload reload;
     private final Lock oneReloadAtATime = new ReentrantLock();
 
@@ -88,7 +90,7 @@ final class NodeProcess implements NodeEvents {
         this.program = program;
         this.config = config;
         this.files = new ProcessFiles(program);
-        this.reload = new Reload(config, source);
+        this.reload = new Reload(config, source, contact);
     }
 
     /** Logs why the node cannot start, in the words of nats-streaming-server. */
@@ -112,6 +114,7 @@ final class NodeProcess implements NodeEvents {
             return STATUS_NOT_STARTED;
         }
         int ended = runNodes();
+        contact.close();
         try {
             files.close();
         } catch (IOException e) {

@@ -3,8 +3,10 @@ package io.stanchion.node;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeConfig.Shown;
+import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.Reach;
 import io.stanchion.node.log.LogSetup;
+import io.stanchion.node.process.ContactFile;
 import io.stanchion.node.process.ProcessFiles;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -27,12 +29,14 @@ final class Reload {
 
     private final NodeProcess.ConfigSource source;
     private final Map<String, Shown> inForce = new TreeMap<>();
+    private final ContactFile contact;
     private NodeConfig latest;
 
     /** What the running node was started with. */
     private NodeConfig started;
 
-    Reload(NodeConfig first, NodeProcess.ConfigSource source) {
+    Reload(NodeConfig first, NodeProcess.ConfigSource source, ContactFile contact) {
+        this.contact = contact;
         this.source = source;
         this.latest = first;
         this.started = first;
@@ -43,6 +47,7 @@ final class Reload {
         inForce.clear();
         inForce.putAll(latest.report().settings());
         started = latest;
+        contact.publish(NodeContact.of(started));
         return latest;
     }
 
@@ -56,6 +61,9 @@ final class Reload {
             changed.forEach(key -> reached.add(reachOf(key, next)));
             // First, because it fails if a certificate is of no use, and then nothing changes.
             node.renewCertificates(next);
+            if (!isSwitched(next)) {
+                contact.publish(NodeContact.of(started).with(next.cluster().security()));
+            }
             boolean mayHaveNewCertificate =
                     next.gateway().tls().isOn() // files may have changed although no setting has
                             || next.gateway().webSocket().tls().isOn();

@@ -74,7 +74,7 @@ final class Members {
             cluster.networks().split(chosen, others);
             faults.say("cut " + node.id() + " from all peers");
             Hold.between(200, 2_000, random);
-            faults.say(lastLine(cluster.operate(others.get(0), "remove", node.id())));
+            faults.say(lastLine(cluster.operate(others.get(0), "remove", "--yes", node.id())));
             Hold.between(200, 2_000, random);
         } finally {
             cluster.networks().heal();

@@ -130,7 +130,7 @@ class MembershipIT {
         e.kill();
         awaitNoticed("c");
         awaitNoticed("e");
-        assertThat(refused("remove", "a")).contains("of which c, e cannot be reached: no majority");
+        assertThat(refused("remove", "--yes", "a")).contains("of which c, e cannot be reached: no majority");
         e.start();
         e.awaitReady(TIMEOUT);
     }
@@ -138,13 +138,13 @@ class MembershipIT {
     /** It has waited for longer than a replica may be down before its node ends. */
     private void replaceTheDeadByTheEmpty() {
         assertThat(f.isAlive()).isTrue();
-        assertThat(done("replace", "c", f.plan().peer())).contains("in place of c");
+        assertThat(done("replace", "--yes", "c", f.plan().peer())).contains("in place of c");
         f.awaitReady(TIMEOUT);
     }
 
     private void shrinkToThree() throws IOException {
         for (NodeProcess node : List.of(cluster.node("a"), e)) {
-            assertThat(done("remove", node.id())).contains("no member any more");
+            assertThat(done("remove", "--yes", node.id())).contains("no member any more");
             assertThat(node.awaitEnd(TIMEOUT)).isEqualTo(REMOVED);
             assertThat(Files.readString(node.logFile())).contains("this node was removed from the cluster");
         }
@@ -154,7 +154,7 @@ class MembershipIT {
     private void refuseToEndangerThree() {
         f.kill();
         awaitNoticed("f");
-        assertThat(refused("remove", "b")).contains("of which f cannot be reached: no majority");
+        assertThat(refused("remove", "--yes", "b")).contains("of which f cannot be reached: no majority");
     }
 
     private void changeAnAddress() {

@@ -92,13 +92,13 @@ class RollingUpgradeIT {
         operate(a, 0, "create-channel", "orders");
         String refusal = await().atMost(LIMIT)
                 .until(
-                        () -> operate(a, 1, "limit-channel", "orders", "--max-msgs", "5"),
+                        () -> operate(a, 1, "limit-channel", "orders", "--max-msgs", "5", "--yes"),
                         said -> !said.contains("has not heard yet which nodes there are"));
         assertThat(refusal).startsWith("all nodes must run version 9.0.0 or a later one for this; node c runs ");
 
         restart(c, next);
         await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(operate(b, 0, "limit-channel", "orders", "--max-msgs", "5"))
+                .untilAsserted(() -> assertThat(operate(b, 0, "limit-channel", "orders", "--max-msgs", "5", "--yes"))
                         .contains("max_msgs is 5"));
 
         c.terminate(LIMIT);

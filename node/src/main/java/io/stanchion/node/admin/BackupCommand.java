@@ -3,6 +3,7 @@ package io.stanchion.node.admin;
 import io.stanchion.node.backup.BackupFolder;
 import io.stanchion.node.backup.ClusterBackup;
 import io.stanchion.node.backup.Manifest;
+import io.stanchion.node.backup.Progress;
 import io.stanchion.node.backup.Verification;
 import io.stanchion.node.config.ConfigLoader;
 import io.stanchion.node.config.InvalidConfigException;
@@ -10,7 +11,6 @@ import io.stanchion.node.config.Program;
 import io.stanchion.node.disk.Reasons;
 import io.stanchion.node.operate.Words;
 import io.stanchion.node.peer.PeerAddress;
-import io.stanchion.proto.operate.OperatorRequest;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.DatabaseCopy;
@@ -26,6 +26,7 @@ import java.util.logging.LogManager;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -96,9 +97,8 @@ public final class BackupCommand implements Callable<Integer> {
             StatusReply seen = door.calls().firstStatus(node.host(), node.port());
             toldNanos = System.nanoTime();
             try (BackupFolder folder = BackupFolder.openToWrite(target)) {
-                String caller = Console.signed(OperatorRequest.newBuilder()).getCaller();
                 ClusterBackup.Made made =
-                        new ClusterBackup(folder, door.calls(), caller, this::tellProgress).take(node, seen);
+                        new ClusterBackup(folder, door.calls(), Console.caller(), this::tellProgress).take(node, seen);
                 tell(made);
                 if (!made.doubt().isEmpty()) {
                     commandLine()
@@ -149,13 +149,25 @@ public final class BackupCommand implements Callable<Integer> {
     int drop(
             @Parameters(paramLabel = DIRECTORY) Path backups,
             @Option(names = "--keep", required = true, paramLabel = "COUNT", description = "How many to keep.")
-                    int count) {
+                    int count,
+            @Mixin Confirmation confirmation) {
         return run(() -> {
             try (BackupFolder folder = BackupFolder.openToWrite(backups)) {
-                tellDropped(folder.drop(Math.max(1, count), null));
+                int remaining = Math.max(1, count);
+                if (confirmation.obtain(commandLine(), effectOfDrop(folder.backups(), remaining))) {
+                    tellDropped(folder.drop(remaining, null));
+                }
             }
             return true;
         });
+    }
+
+    private static String effectOfDrop(List<Manifest> all, int remaining) {
+        int dropped = Math.max(0, all.size() - remaining);
+        return "This deletes " + dropped + " of " + Words.count(all.size(), "backup")
+                + (dropped == 0
+                        ? "."
+                        : ", up to the one of " + all.get(dropped - 1).time() + ".");
     }
 
     @Command(description = "Lists the backups in a directory.", mixinStandardHelpOptions = true)
@@ -209,9 +221,10 @@ public final class BackupCommand implements Callable<Integer> {
                     @Nullable
                     String file) {
         return run(() -> {
-            try (BackupFolder folder = BackupFolder.openToRead(backups)) {
+            try (BackupFolder folder = BackupFolder.openToRead(backups);
+                    ProgressPrinter progress = new ProgressPrinter(commandLine().getErr())) {
                 Verification verification = new Verification(folder);
-                List<String> damaged = verification.compareFiles();
+                List<String> damaged = verification.compareFiles(progress);
                 damaged.forEach(out()::println);
                 if (!damaged.isEmpty()) {
                     return false;
@@ -219,14 +232,14 @@ public final class BackupCommand implements Callable<Integer> {
                 List<Manifest> all = folder.backups();
                 out().println("all files of " + Words.count(all.size(), "backup") + " are as they were written");
                 if (!all.isEmpty()) {
-                    open(verification, all.get(all.size() - 1), file);
+                    open(verification, all.get(all.size() - 1), file, progress);
                 }
                 return true;
             }
         });
     }
 
-    private void open(Verification verification, Manifest latest, @Nullable String file)
+    private void open(Verification verification, Manifest latest, @Nullable String file, Progress progress)
             throws IOException, InterruptedException {
         if (latest.source().isEncrypted() && file == null) {
             out().println(
@@ -237,6 +250,7 @@ public final class BackupCommand implements Callable<Integer> {
         Encryption encryption = latest.source().isEncrypted()
                 ? encryption(Objects.requireNonNull(file), latest.source().clusterId())
                 : Encryption.off();
+        progress.begin("reading all messages of the latest backup", 0);
         DatabaseCopy.Content content = verification.open(latest, encryption);
         out().println("the backup of " + latest.time() + " can be opened: "
                 + content(content.totals().messages(), content.totals().channels()));

@@ -7,11 +7,13 @@ import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -86,8 +88,8 @@ public final class ClusterCommand {
     @Command(
             description = "Removes a member for good. Refused if the others would be without a majority.",
             mixinStandardHelpOptions = true)
-    int remove(@Parameters(paramLabel = "NAME") String node) {
-        return change(ChangeRequest.newBuilder().setRemove(node));
+    int remove(@Parameters(paramLabel = "NAME") String node, @Mixin Confirmation confirmation) {
+        return changeIfConfirmed(node, ChangeRequest.newBuilder().setRemove(node), confirmation);
     }
 
     @Command(
@@ -95,10 +97,11 @@ public final class ClusterCommand {
             mixinStandardHelpOptions = true)
     int replace(
             @Parameters(paramLabel = "OLD") String old,
-            @Parameters(paramLabel = "NAME=HOST:PORT", description = "As in \"peers\".") String node) {
+            @Parameters(paramLabel = "NAME=HOST:PORT", description = "As in \"peers\".") String node,
+            @Mixin Confirmation confirmation) {
         Replacement replacement =
                 Replacement.newBuilder().setOld(old).setBy(member(node)).build();
-        return change(ChangeRequest.newBuilder().setReplace(replacement));
+        return changeIfConfirmed(old, ChangeRequest.newBuilder().setReplace(replacement), confirmation);
     }
 
     @Command(
@@ -144,10 +147,40 @@ public final class ClusterCommand {
     private int change(ChangeRequest.Builder change) {
         return answer(() -> {
             Door door = door();
-            StatusReply seen = ask(door);
-            ChangeRequest request = change.setClusterId(seen.getClusterId()).build();
-            return new ChangeCall(door.calls(), request, door.nodes(), seen).make();
+            return make(change, door, ask(door));
         });
+    }
+
+    /** Makes a change that removes a member, if the operator agrees. */
+    private int changeIfConfirmed(String nodeId, ChangeRequest.Builder change, Confirmation confirmation) {
+        return answer(() -> {
+            Door door = door();
+            StatusReply seen = ask(door);
+            boolean isConfirmed =
+                    confirmation.isGiven() || confirmation.obtain(commandLine(), effectOfRemoval(nodeId, change, seen));
+            return isConfirmed ? make(change, door, seen) : "";
+        });
+    }
+
+    private static String effectOfRemoval(String nodeId, ChangeRequest.Builder change, StatusReply seen)
+            throws IOException {
+        List<String> members = new ArrayList<>(
+                seen.getMembersList().stream().map(Member::getNodeId).toList());
+        if (!members.remove(nodeId)) {
+            throw new IOException("node " + nodeId + " is not a member; the members are " + String.join(", ", members));
+        }
+        if (change.hasReplace()) {
+            members.add(change.getReplace().getBy().getNodeId());
+        }
+        return "This removes node " + nodeId + " from cluster " + seen.getClusterId()
+                + ". The node stops, and cannot start again with its data. The members are then: "
+                + String.join(", ", members) + ".";
+    }
+
+    private static String make(ChangeRequest.Builder change, Door door, StatusReply seen)
+            throws IOException, InterruptedException {
+        ChangeRequest request = change.setClusterId(seen.getClusterId()).build();
+        return new ChangeCall(door.calls(), request, door.nodes(), seen).make();
     }
 
     /** Returns the status that the first responding node reports. */

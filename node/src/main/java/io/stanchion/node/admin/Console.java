@@ -1,5 +1,6 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.node.operate.Preview;
 import io.stanchion.node.operate.ReplyJson;
 import io.stanchion.proto.operate.OperatorReply;
 import io.stanchion.proto.operate.OperatorRequest;
@@ -111,22 +112,31 @@ final class Console {
         return reply;
     }
 
-    /** Deletes messages of a channel. If they are many, it takes several requests. */
-    int purge(PurgeRequest request) {
+    /** Makes a destructive change, if the operator agrees to its effect. */
+    int change(OperatorRequest.Builder change, Confirmation confirmation) {
         return run(() -> {
             Door door = door();
-            PurgeRequest next = request;
-            while (next != null) {
-                OperatorReply reply = change(door, OperatorRequest.newBuilder().setPurge(next));
-                next = reply.getUnfinished()
-                        ? PurgeRequest.newBuilder()
-                                .setChannel(request.getChannel())
-                                .setChannelId(reply.getChannelId())
-                                .setUpTo(reply.getLastSequence())
-                                .build()
-                        : null;
+            if (confirmation.isGiven()) {
+                complete(door, change);
+                return;
+            }
+            Preview preview = Preview.of(change.build(), question -> ask(door, question));
+            if (confirmation.obtain(commandLine, preview.effect())) {
+                complete(door, preview.request().toBuilder());
             }
         });
+    }
+
+    /** A purge of many messages takes several requests. */
+    private void complete(Door door, OperatorRequest.Builder change) throws IOException {
+        OperatorReply reply = change(door, change);
+        while (reply.getUnfinished()) {
+            PurgeRequest.Builder rest = PurgeRequest.newBuilder()
+                    .setChannel(change.getPurge().getChannel())
+                    .setChannelId(reply.getChannelId())
+                    .setUpTo(reply.getLastSequence());
+            reply = change(door, OperatorRequest.newBuilder().setPurge(rest));
+        }
     }
 
     /** @throws IOException with the reason, if the request is refused or no node answers */
@@ -144,8 +154,12 @@ final class Console {
     }
 
     static OperatorRequest signed(OperatorRequest.Builder request) {
-        return request.setCaller(System.getProperty("user.name") + "@" + machine())
-                .build();
+        return request.setCaller(caller()).build();
+    }
+
+    /** The user and the machine of this process, for the audit log. */
+    static String caller() {
+        return System.getProperty("user.name") + "@" + machine();
     }
 
     private static String machine() {

@@ -1,9 +1,6 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.node.config.ConfigLoader;
-import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.PeerSecurity;
-import io.stanchion.node.config.Program;
 import io.stanchion.node.peer.OperatorCalls;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.peer.PeerTls;
@@ -54,13 +51,13 @@ record Door(List<PeerAddress> nodes, PeerTls tls, OperatorCalls calls, String ho
 
     /** The nodes of the cluster that runs on this machine. */
     static Door local(@Nullable String configFile) throws IOException {
-        LocalNodes.Found found = LocalNodes.find();
+        LocalNodes.Found found = LocalNodes.find(configFile);
         return of(found.addresses(), configFile, found.security(), found.how());
     }
 
     /** As {@link #local}, also if it is a single node. */
     static Door localOrAlone(@Nullable String configFile) throws IOException {
-        LocalNodes.Found found = LocalNodes.findAny();
+        LocalNodes.Found found = LocalNodes.findAny(configFile);
         if (!found.isGuess()) {
             return of(found.addresses(), configFile, found.security(), found.how());
         }
@@ -82,14 +79,7 @@ record Door(List<PeerAddress> nodes, PeerTls tls, OperatorCalls calls, String ho
 
     private static Door of(List<PeerAddress> nodes, @Nullable String configFile, PeerSecurity ofLocalNode, String how)
             throws IOException {
-        PeerSecurity security = ofLocalNode;
-        if (configFile != null) {
-            try {
-                security = new ConfigLoader(Program.STANCHION).loadPeerSecurity(configFile);
-            } catch (InvalidConfigException e) {
-                throw new IOException(e.getMessage(), e);
-            }
-        }
+        PeerSecurity security = configFile == null ? ofLocalNode : LocalNodes.securityOf(configFile);
         PeerTls tls = security.identity().map(PeerTls::with).orElse(PeerTls.OFF);
         return new Door(nodes, tls, new OperatorCalls(tls), how);
     }

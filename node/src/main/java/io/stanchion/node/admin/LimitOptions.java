@@ -74,6 +74,15 @@ final class LimitOptions {
         return request.build();
     }
 
+    /** Whether these limits can delete messages, now or later. */
+    static boolean canDelete(LimitChannelRequest limits) {
+        return limits.getMaxMsgs() > 0
+                || limits.getMaxBytes() > 0
+                || limits.getMaxAgeMillis() > 0
+                || limits.getMaxInactivityMillis() > 0
+                || limits.getReset();
+    }
+
     private static long size(String text) {
         OptionalLong bytes = Sizes.parse(text);
         if (bytes.isEmpty()) {

@@ -1,14 +1,15 @@
 package io.stanchion.node.admin;
 
 import io.stanchion.node.cluster.OperatorFile;
-import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.ConfigLoader;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.PeerSecurity;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.disk.MemoryStore;
 import io.stanchion.node.peer.PeerAddress;
+import io.stanchion.node.process.ContactFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -23,14 +24,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the nodes that run on this machine, so that an operator does not have to type an address. It takes the command line of each process,
- * loads the configuration that is named there, and reads the peer port from it.
+ * Finds the nodes that run on this machine, so that an operator does not have to type an address. It reads the {@link ContactFile} of each
+ * process. If it cannot, it loads the configuration that the command line of the process names.
  */
 final class LocalNodes {
     private static final String LOOPBACK = "127.0.0.1";
@@ -58,41 +60,26 @@ final class LocalNodes {
      * @param security what it takes to connect to it
      * @param isStarting whether it cannot be asked yet
      */
-    record Running(
-            long pid,
-            String clusterId,
-            ClusterConfig cluster,
-            PeerAddress address,
-            PeerSecurity security,
-            boolean isStarting) {
-        /** Of a node with a port for other nodes. */
-        Running(long pid, String clusterId, ClusterConfig cluster) {
-            this(
-                    pid,
-                    clusterId,
-                    cluster,
-                    new PeerAddress(
-                            "", reachable(cluster.listenHost()), cluster.self().peerPort()),
-                    cluster.security(),
-                    false);
+    record Running(long pid, NodeContact contact, PeerAddress address, PeerSecurity security, boolean isStarting) {
+        /** @param folder the working directory of the process */
+        static Running of(long pid, Path folder, NodeContact contact) {
+            if (contact.isAlone()) {
+                return alone(pid, folder, contact);
+            }
+            PeerAddress address = new PeerAddress(
+                    "", reachable(contact.listenHost()), contact.self().peerPort());
+            return new Running(pid, contact, address, contact.security(), false);
         }
 
-        /** Of a node that is alone. */
-        static Running alone(long pid, Path folder, NodeConfig config) {
-            String clusterId = config.streaming().clusterId();
+        private static Running alone(long pid, Path folder, NodeContact contact) {
             try {
-                OperatorFile file = readOperatorFile(pid, directoryOf(pid, folder, config));
-                return new Running(
-                        pid,
-                        clusterId,
-                        config.cluster(),
-                        new PeerAddress("", LOOPBACK, file.port()),
-                        file.security(clusterId),
-                        false);
+                OperatorFile file = readOperatorFile(pid, directoryOf(pid, folder, contact));
+                PeerAddress address = new PeerAddress("", LOOPBACK, file.port());
+                return new Running(pid, contact, address, file.security(contact.clusterId()), false);
             } catch (IOException e) {
                 PeerAddress none = new PeerAddress("", LOOPBACK, 0);
                 boolean isStarting = e instanceof NoSuchFileException; // otherwise this user must not read it
-                return new Running(pid, clusterId, config.cluster(), none, PeerSecurity.NONE, isStarting);
+                return new Running(pid, contact, none, PeerSecurity.NONE, isStarting);
             }
         }
 
@@ -107,16 +94,16 @@ final class LocalNodes {
             return OperatorFile.read(directory);
         }
 
-        private static Path directoryOf(long pid, Path folder, NodeConfig config) throws IOException {
-            return config.store() == NodeConfig.Store.MEMORY
+        private static Path directoryOf(long pid, Path folder, NodeContact contact) throws IOException {
+            return contact.store() == NodeConfig.Store.MEMORY
                     ? MemoryStore.of(pid).orElseThrow(() -> new NoSuchFileException("the memory store of " + pid))
-                    : folder.resolve(config.streaming().directory());
+                    : folder.resolve(contact.directory());
         }
 
         /** Whether this is the node at that address, or another one of its cluster. */
         boolean knows(PeerAddress node) {
             return node.equals(address())
-                    || cluster.members().stream()
+                    || contact.members().stream()
                             .anyMatch(member -> member.host().equals(node.host()) && member.peerPort() == node.port());
         }
 
@@ -126,22 +113,25 @@ final class LocalNodes {
 
         @Override
         public String toString() {
-            return "node " + cluster.nodeId() + " of " + clusterId + " (process " + pid + ", "
+            return "node " + contact.self().nodeId() + " of " + contact.clusterId() + " (process " + pid + ", "
                     + address().host() + ":" + address().port() + ")";
         }
     }
 
     private LocalNodes() {}
 
-    /** @throws IOException if there is no such node, or if it is not clear which cluster is meant */
-    static Found find() throws IOException {
-        return choose(running());
+    /**
+     * @param configFile if nodes were started with this file, other nodes do not count; null for none
+     * @throws IOException if there is no such node, or if it is not clear which cluster is meant
+     */
+    static Found find(@Nullable String configFile) throws IOException {
+        return choose(candidates(configFile));
     }
 
     /** As {@link #find}, also if the node has no others. Such a node opens its port for commands last, so this waits for it. */
-    static Found findAny() throws IOException {
+    static Found findAny(@Nullable String configFile) throws IOException {
         long end = System.nanoTime() + START_NANOS_MAX;
-        List<Running> running = running();
+        List<Running> running = candidates(configFile);
         while (running.stream().anyMatch(Running::isStarting) && System.nanoTime() - end < 0) {
             try {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
@@ -149,21 +139,21 @@ final class LocalNodes {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted while the node on this machine was starting", e);
             }
-            running = running();
+            running = candidates(configFile);
         }
         return chooseAny(running);
     }
 
     /** The node that has this configuration. */
     static Found configured(String file) throws IOException {
+        List<Running> started = startedWith(file);
+        if (!started.isEmpty()) {
+            return chooseAny(started);
+        }
         try {
             ConfigLoader.Order order = new ConfigLoader(Program.STANCHION).load("-c", file);
             if (order instanceof ConfigLoader.Run run) {
-                NodeConfig config = run.config();
-                return chooseAny(List.of(
-                        config.cluster().isAlone()
-                                ? Running.alone(0, Path.of(""), config)
-                                : new Running(0, config.streaming().clusterId(), config.cluster())));
+                return chooseAny(List.of(Running.of(0, Path.of(""), NodeContact.of(run.config()))));
             }
             throw new IOException(file + " configures no node");
         } catch (InvalidConfigException e) {
@@ -171,7 +161,11 @@ final class LocalNodes {
         }
     }
 
-    private static List<Running> running() throws IOException {
+    private static List<Running> candidates(@Nullable String configFile) throws IOException {
+        List<Running> started = configFile == null ? List.of() : startedWith(configFile);
+        if (!started.isEmpty()) {
+            return started;
+        }
         List<String> unreadable = new ArrayList<>();
         List<Running> readable = running(unreadable);
         if (readable.isEmpty() && !unreadable.isEmpty()) {
@@ -194,18 +188,50 @@ final class LocalNodes {
                 .orElse(PeerSecurity.NONE);
     }
 
+    /** What it takes to connect to the cluster that has this configuration. */
+    static PeerSecurity securityOf(String file) throws IOException {
+        List<Running> started = startedWith(file);
+        if (started.stream().map(each -> each.contact.clusterId()).distinct().count() == 1) {
+            return started.get(0).security;
+        }
+        try {
+            return new ConfigLoader(Program.STANCHION).loadPeerSecurity(file);
+        } catch (InvalidConfigException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** The nodes whose command line names this configuration file. */
+    private static List<Running> startedWith(String file) {
+        Path wanted = Path.of(file).toAbsolutePath().normalize();
+        Predicate<String> namesFile = argument ->
+                Path.of(argument.replaceFirst("^-[-\\w]+=", "")).normalize().equals(wanted);
+        return running(arguments -> Arrays.stream(arguments).anyMatch(namesFile), new ArrayList<>());
+    }
+
     private static List<Running> running(List<String> unreadable) {
+        return running(arguments -> true, unreadable);
+    }
+
+    /** @param isWanted is given the arguments of a node, with absolute names of configuration files */
+    private static List<Running> running(Predicate<String[]> isWanted, List<String> unreadable) {
         List<Running> readable = new ArrayList<>();
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             String[] words = process.info().arguments().orElse(new String[0]);
             int main = Arrays.asList(words).indexOf(MAIN_CLASS);
-            if (main >= 0) {
-                try {
-                    read(process.pid(), programOf(words), Arrays.copyOfRange(words, main + 1, words.length))
-                            .ifPresent(readable::add);
-                } catch (InvalidConfigException e) {
-                    unreadable.add("process " + process.pid() + ": " + String.join("; ", e.problems()));
+            if (main < 0) {
+                continue;
+            }
+            long pid = process.pid();
+            Path folder = folderOf(pid);
+            String[] arguments = withAbsoluteFiles(folder, Arrays.copyOfRange(words, main + 1, words.length));
+            try {
+                if (isWanted.test(arguments)) {
+                    contactOf(pid, programOf(words), arguments)
+                            .ifPresent(contact -> readable.add(Running.of(pid, folder, contact)));
                 }
+            } catch (InvalidConfigException e) {
+                unreadable.add("process " + pid + ": " + String.join("; ", e.problems()));
             }
         }
         return readable;
@@ -220,7 +246,7 @@ final class LocalNodes {
                     PeerSecurity.NONE);
         }
         List<Running> clustered =
-                running.stream().filter(each -> !each.cluster.isAlone()).toList();
+                running.stream().filter(each -> !each.contact.isAlone()).toList();
         if (clustered.isEmpty()) {
             throw new IOException("the node on this machine is alone, so there are no members to show or to change;"
                     + " for a cluster elsewhere, name one of its nodes with --peer HOST:PORT");
@@ -242,8 +268,12 @@ final class LocalNodes {
     /** The nodes of the only cluster that has nodes on this machine. */
     private static Found only(List<Running> running) throws IOException {
         String names = running.stream().map(Running::toString).collect(Collectors.joining(", "));
-        boolean isOne = running.stream().map(Running::clusterId).distinct().count() == 1
-                && (running.size() == 1 || running.stream().noneMatch(each -> each.cluster.isAlone()));
+        boolean isOne = running.stream()
+                                .map(each -> each.contact.clusterId())
+                                .distinct()
+                                .count()
+                        == 1
+                && (running.size() == 1 || running.stream().noneMatch(each -> each.contact.isAlone()));
         if (!isOne) {
             throw new IOException(
                     "several clusters have nodes on this machine; choose one with --peer HOST:PORT: " + names);
@@ -255,19 +285,15 @@ final class LocalNodes {
                 running.get(0).security);
     }
 
-    /** Loads the configuration of a process. Empty if the process runs no node, but only checks a configuration, for example. */
-    private static Optional<Running> read(long pid, Program program, String... arguments)
+    /** Empty if the process runs no node, but only checks a configuration, for example. */
+    private static Optional<NodeContact> contactOf(long pid, Program program, String... arguments)
             throws InvalidConfigException {
-        ConfigLoader.Order order =
-                new ConfigLoader(program, environmentOf(pid)).load(withAbsoluteFiles(folderOf(pid), arguments));
-        return order instanceof ConfigLoader.Run run
-                ? Optional.of(
-                        run.config().cluster().isAlone()
-                                ? Running.alone(pid, folderOf(pid), run.config())
-                                : new Running(
-                                        pid,
-                                        run.config().streaming().clusterId(),
-                                        run.config().cluster()))
+        Optional<NodeContact> published = ContactFile.read(pid);
+        if (published.isPresent()) {
+            return published;
+        }
+        return new ConfigLoader(program, environmentOf(pid)).load(arguments) instanceof ConfigLoader.Run run
+                ? Optional.of(NodeContact.of(run.config()))
                 : Optional.empty();
     }
 

@@ -200,7 +200,10 @@ public final class OperatorCommand {
                 "whether it is set with this command or in the configuration."
             },
             mixinStandardHelpOptions = true)
-    int limitChannel(@Parameters(paramLabel = CHANNEL) String channel, @Mixin LimitOptions limits) {
+    int limitChannel(
+            @Parameters(paramLabel = CHANNEL) String channel,
+            @Mixin LimitOptions limits,
+            @Mixin Confirmation confirmation) {
         if (limits.areMissing()) {
             OperatorRequest.Builder question = OperatorRequest.newBuilder().setChannels(list(channel));
             boolean isPattern = FullPattern.of(channel).isWildcard();
@@ -217,7 +220,10 @@ public final class OperatorCommand {
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
-        return console().change(OperatorRequest.newBuilder().setLimitChannel(change));
+        OperatorRequest.Builder request = OperatorRequest.newBuilder().setLimitChannel(change);
+        return LimitOptions.canDelete(change) || confirmation.isDryRun()
+                ? console().change(request, confirmation)
+                : console().change(request);
     }
 
     @Command(
@@ -226,12 +232,15 @@ public final class OperatorCommand {
             mixinStandardHelpOptions = true)
     int deleteChannel(
             @Parameters(paramLabel = CHANNEL) String channel,
-            @Option(names = "--force", description = "Even if clients subscribe to it.") boolean isForced) {
+            @Option(names = "--force", description = "Even if clients subscribe to it.") boolean isForced,
+            @Mixin Confirmation confirmation) {
         return console()
-                .change(OperatorRequest.newBuilder()
-                        .setDeleteChannel(DeleteChannelRequest.newBuilder()
-                                .setChannel(channel)
-                                .setForce(isForced)));
+                .change(
+                        OperatorRequest.newBuilder()
+                                .setDeleteChannel(DeleteChannelRequest.newBuilder()
+                                        .setChannel(channel)
+                                        .setForce(isForced)),
+                        confirmation);
     }
 
     @Command(description = "Deletes messages of a channel, the oldest first.", mixinStandardHelpOptions = true)
@@ -244,17 +253,17 @@ public final class OperatorCommand {
                             paramLabel = "DURATION",
                             description = "Messages that are at least this old: 90s, 15m, 12h, 7d.")
                     @Nullable
-                    String olderThan) {
+                    String olderThan,
+            @Mixin Confirmation confirmation) {
         if (!isAll && upTo <= 0 && olderThan == null) {
             throw usage("say what to delete: --all, --up-to SEQUENCE or --older-than DURATION");
         }
-        return console()
-                .purge(PurgeRequest.newBuilder()
-                        .setChannel(channel)
-                        .setUpTo(upTo)
-                        .setAll(isAll)
-                        .setOlderThanMillis(olderThan == null ? 0 : millis(olderThan))
-                        .build());
+        PurgeRequest.Builder purge = PurgeRequest.newBuilder()
+                .setChannel(channel)
+                .setUpTo(upTo)
+                .setAll(isAll)
+                .setOlderThanMillis(olderThan == null ? 0 : millis(olderThan));
+        return console().change(OperatorRequest.newBuilder().setPurge(purge), confirmation);
     }
 
     private long millis(String duration) {
@@ -295,7 +304,8 @@ public final class OperatorCommand {
                             paramLabel = "ID",
                             defaultValue = "",
                             description = "Needed if several clients have a durable of that name.")
-                    String clientId) {
+                    String clientId,
+            @Mixin Confirmation confirmation) {
         if (Stream.of(sequence > 0, time != null, isToStart, isToEnd)
                         .filter(isSet -> isSet)
                         .count()
@@ -312,7 +322,7 @@ public final class OperatorCommand {
         if (time != null) {
             setTime(move, time);
         }
-        return console().change(OperatorRequest.newBuilder().setMoveDurable(move));
+        return console().change(OperatorRequest.newBuilder().setMoveDurable(move), confirmation);
     }
 
     private void setTime(MoveDurableRequest.Builder move, String time) {
@@ -347,14 +357,17 @@ public final class OperatorCommand {
                             defaultValue = "",
                             description = "Needed if several clients have a durable of that name.")
                     String clientId,
-            @Option(names = "--force", description = "Even if a client uses it.") boolean isForced) {
+            @Option(names = "--force", description = "Even if a client uses it.") boolean isForced,
+            @Mixin Confirmation confirmation) {
         return console()
-                .change(OperatorRequest.newBuilder()
-                        .setDeleteDurable(DeleteDurableRequest.newBuilder()
-                                .setChannel(channel)
-                                .setName(name)
-                                .setClientId(clientId)
-                                .setForce(isForced)));
+                .change(
+                        OperatorRequest.newBuilder()
+                                .setDeleteDurable(DeleteDurableRequest.newBuilder()
+                                        .setChannel(channel)
+                                        .setName(name)
+                                        .setClientId(clientId)
+                                        .setForce(isForced)),
+                        confirmation);
     }
 
     @Command(
@@ -364,10 +377,12 @@ public final class OperatorCommand {
                 "The client notices it with its next ping, and may connect again."
             },
             mixinStandardHelpOptions = true)
-    int disconnect(@Parameters(paramLabel = "CLIENT") String clientId) {
+    int disconnect(@Parameters(paramLabel = "CLIENT") String clientId, @Mixin Confirmation confirmation) {
         return console()
-                .change(OperatorRequest.newBuilder()
-                        .setDisconnect(DisconnectRequest.newBuilder().setClientId(clientId)));
+                .change(
+                        OperatorRequest.newBuilder()
+                                .setDisconnect(DisconnectRequest.newBuilder().setClientId(clientId)),
+                        confirmation);
     }
 
     private Console console() {

@@ -81,10 +81,11 @@ public final class RestoreCommand implements Callable<Integer> {
                     commandLine(), "name the configuration file of the node with -c, or its data directory with -dir");
         }
         Instant until = until();
-        try (BackupFolder folder = BackupFolder.openToRead(directory)) {
+        try (BackupFolder folder = BackupFolder.openToRead(directory);
+                ProgressPrinter progress = new ProgressPrinter(commandLine().getErr())) {
             Manifest backup = folder.latest(until);
             NodeConfig config = config(backup);
-            DatabaseCopy.Content content = new Restoration(config).restore(folder, backup);
+            DatabaseCopy.Content content = new Restoration(config).restore(folder, backup, progress);
             out().println("restored the backup of " + backup.time() + " into "
                     + config.streaming().directory() + ": "
                     + BackupCommand.content(

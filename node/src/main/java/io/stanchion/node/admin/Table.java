@@ -33,9 +33,10 @@ final class Table {
         print(out, terminalWidth(0));
     }
 
-    /** @param otherwise if the output goes to a file */
+    /** @param otherwise if the output goes to a file, or to a terminal that reports no size */
     static int terminalWidth(int otherwise) {
-        return Integer.getInteger(WIDTH_PROPERTY, otherwise);
+        int width = Integer.getInteger(WIDTH_PROPERTY, 0);
+        return width > 0 ? width : otherwise;
     }
 
     /** @param terminalWidth 0 for any */

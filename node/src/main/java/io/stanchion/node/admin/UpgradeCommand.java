@@ -50,7 +50,8 @@ public final class UpgradeCommand implements Callable<Integer> {
         CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
         PrintWriter out = commandLine.getOut();
         String version = "version " + Program.VERSION;
-        try {
+        try (ProgressPrinter progress = new ProgressPrinter(commandLine.getErr())) {
+            progress.begin("reading " + directory, 0);
             UpgradeCheck.Found read = new UpgradeCheck(this::encryption).read(directory);
             out.println(version + " can read " + read.what() + ": "
                     + BackupCommand.content(

@@ -15,7 +15,6 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.cipher.SealException;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -23,9 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestInputStream;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +57,8 @@ public final class Restoration {
      * @return what was restored
      * @throws IOException if the backup is damaged, if there is data in the directory, or if another node of the cluster runs
      */
-    public DatabaseCopy.Content restore(BackupFolder folder, Manifest backup) throws IOException, InterruptedException {
+    public DatabaseCopy.Content restore(BackupFolder folder, Manifest backup, Progress progress)
+            throws IOException, InterruptedException {
         checkConfiguration(backup);
         refuseExistingData();
         refuseRunningCluster();
@@ -68,23 +68,25 @@ public final class Restoration {
             refuseExistingData(); // another process may have restored a backup here meanwhile
             Path work = root.resolve(WORK);
             delete(work); // of an interrupted attempt
-            DatabaseCopy.Content content = build(work, folder, backup);
+            DatabaseCopy.Content content = build(work, folder, backup, progress);
             moveIn(work);
             return content;
         }
     }
 
-    private DatabaseCopy.Content build(Path work, BackupFolder folder, Manifest backup)
+    private DatabaseCopy.Content build(Path work, BackupFolder folder, Manifest backup, Progress progress)
             throws IOException, InterruptedException {
         String clusterId = config.streaming().clusterId();
         String nodeId = config.cluster().nodeId();
         Encryption encryption = config.streaming().encryption().derive(clusterId);
         try (DataDirectory data = DataDirectory.open(work, clusterId, nodeId, encryption, System.currentTimeMillis())) {
             Path database = Files.createDirectories(work.resolve("db"));
+            LongConsumer onRead = progress.begin("copying the files", backup.bytes());
             for (StoredFile file : backup.files()) {
-                copy(folder.file(file.sha256()), file, database);
+                copy(folder.file(file.sha256()), file, database, onRead);
             }
             DurableFile.syncFolder(database);
+            progress.begin("opening the database", 0);
             DatabaseCopy.Content content = look(database, encryption);
             data.join(ConfiguredMembers.self(config).toString()); // gives it a new name in the Raft group
             RestoredLog.begin(data, groupOfOne(), tls(), encryption, content.position(), folder.lastTerm());
@@ -172,15 +174,13 @@ public final class Restoration {
     }
 
     /** Compares the checksum on the way. */
-    private static void copy(Path stored, StoredFile file, Path target) throws IOException {
-        try (InputStream plain = Files.newInputStream(stored);
-                DigestInputStream in = new DigestInputStream(plain, Sha256.begin());
-                FileChannel out = FileChannel.open(
+    private static void copy(Path stored, StoredFile file, Path target, LongConsumer onRead) throws IOException {
+        try (FileChannel out = FileChannel.open(
                         target.resolve(file.name()), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                 OutputStream written = Channels.newOutputStream(out)) {
-            in.transferTo(written);
+            String checksum = Sha256.copy(stored, written, onRead);
             out.force(true);
-            if (!Sha256.hex(in.getMessageDigest().digest()).equals(file.sha256())) {
+            if (!checksum.equals(file.sha256())) {
                 throw new IOException(stored + " is damaged; restore another backup, see \"stanchion backup verify\"");
             }
         }

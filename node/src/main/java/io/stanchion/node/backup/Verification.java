@@ -4,19 +4,17 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.cipher.SealException;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /** Reads backups to see whether they are as they were written. */
 public final class Verification {
-    private static final int BUFFER_BYTES = 1 << 20;
-
     private final BackupFolder folder;
 
     public Verification(BackupFolder folder) {
@@ -28,7 +26,7 @@ public final class Verification {
      *
      * @return for each damaged or missing file a sentence that names the backups that need it; empty if all is well
      */
-    public List<String> compareFiles() throws IOException {
+    public List<String> compareFiles(Progress progress) throws IOException {
         Map<StoredFile, List<String>> users = new TreeMap<>((a, b) -> a.sha256().compareTo(b.sha256()));
         for (Manifest backup : folder.backups()) {
             for (StoredFile file : backup.files()) {
@@ -36,9 +34,12 @@ public final class Verification {
                         .add(backup.time().toString());
             }
         }
+        LongConsumer onRead = progress.begin(
+                "comparing checksums",
+                users.keySet().stream().mapToLong(StoredFile::size).sum());
         List<String> damaged = new ArrayList<>();
         for (Map.Entry<StoredFile, List<String>> entry : users.entrySet()) {
-            String problem = problem(entry.getKey());
+            String problem = problem(entry.getKey(), onRead);
             if (!problem.isEmpty()) {
                 damaged.add(folder.file(entry.getKey().sha256()) + " " + problem + "; the backups of "
                         + String.join(", ", entry.getValue())
@@ -48,18 +49,13 @@ public final class Verification {
         return damaged;
     }
 
-    private String problem(StoredFile file) {
+    private String problem(StoredFile file, LongConsumer onRead) {
         Path path = folder.file(file.sha256());
         if (!Files.exists(path)) {
             return "is missing";
         }
-        try (InputStream in = Files.newInputStream(path)) {
-            MessageDigest digest = Sha256.begin();
-            byte[] buffer = new byte[BUFFER_BYTES];
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                digest.update(buffer, 0, read);
-            }
-            return Sha256.hex(digest.digest()).equals(file.sha256()) ? "" : "is damaged";
+        try {
+            return Sha256.copy(path, OutputStream.nullOutputStream(), onRead).equals(file.sha256()) ? "" : "is damaged";
         } catch (IOException e) {
             return "cannot be read: " + e.getMessage();
         }

@@ -74,7 +74,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * What it takes to connect to the nodes of a cluster, for a program that is no node itself.
+     * What it takes to connect to the nodes of a cluster, for a program that is no node itself. If the file has the secret or the certificates,
+     * problems in its other settings do not matter: the files with the users, for example, need not be there.
      *
      * @param file the configuration file of any node; it need not say which node it is for
      */
@@ -82,7 +83,7 @@ public final class ConfigLoader {
         Problems problems = new Problems();
         Values values = new Values();
         readFile(file, FilePart.BOTH, values, problems);
-        if (!problems.isEmpty()) {
+        if (!problems.isEmpty() && !PeerSecuritySettings.areComplete(values)) {
             throw new InvalidConfigException(problems.lines());
         }
         return PeerSecuritySettings.build(values);

@@ -3,7 +3,12 @@ package io.stanchion.node.config;
 import io.stanchion.gateway.security.NativeCryptography;
 import io.stanchion.gateway.security.SharedSecret;
 import io.stanchion.gateway.security.TlsIdentity;
+import io.stanchion.gateway.security.TlsIdentity.Named;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.File;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +63,32 @@ public final class PeerSecurity {
                 isRandom
                         ? SharedSecret.identityOfRandom(secret.value(), clusterId)
                         : SharedSecret.identity(secret.value(), clusterId));
+    }
+
+    /** For {@link NodeContact}. */
+    void writeTo(DataOutput out) throws IOException {
+        out.writeUTF(clusterId);
+        out.writeUTF(secret.value());
+        out.writeBoolean(isRandom);
+        out.writeBoolean(certificates != null);
+        if (certificates != null) {
+            for (Named named : List.of(certificates.certificate(), certificates.key(), certificates.authority())) {
+                out.writeUTF(named.setting());
+                out.writeUTF(new File(named.file()).getAbsolutePath());
+            }
+        }
+    }
+
+    static PeerSecurity readFrom(DataInput in) throws IOException {
+        return new PeerSecurity(
+                in.readUTF(),
+                new Secret(in.readUTF()),
+                in.readBoolean(),
+                in.readBoolean() ? new TlsIdentity.Files(readNamed(in), readNamed(in), readNamed(in)) : null);
+    }
+
+    private static Named readNamed(DataInput in) throws IOException {
+        return new Named(in.readUTF(), in.readUTF());
     }
 
     @Override

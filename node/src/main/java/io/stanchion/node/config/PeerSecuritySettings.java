@@ -5,6 +5,7 @@ import io.stanchion.gateway.security.TlsIdentity.Named;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 /** The settings that decide who may connect to the ports for other nodes. */
@@ -31,6 +32,15 @@ final class PeerSecuritySettings {
                                 named(Settings.PEER_CERT_FILE, values),
                                 named(Settings.PEER_KEY_FILE, values),
                                 named(Settings.PEER_CA_FILE, values)));
+    }
+
+    /** Whether the secret or all certificates were read, and the ID of the cluster. */
+    static boolean areComplete(Values values) {
+        AtomicBoolean areComplete = new AtomicBoolean();
+        values.check(() -> areComplete.set(build(values).isOn()
+                && values.isSet(Settings.CLUSTER_ID)
+                && (values.isSet(Settings.PEER_SECRET) || FILES.stream().allMatch(values::isSet))));
+        return areComplete.get();
     }
 
     private static Named named(Setting<String> setting, Values values) {

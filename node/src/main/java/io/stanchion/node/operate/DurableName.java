@@ -1,7 +1,7 @@
 package io.stanchion.node.operate;
 
+import io.stanchion.proto.operate.ConsumerInfo;
 import io.stanchion.proto.operate.Refused;
-import io.stanchion.raftsm.model.ReplicaView;
 import io.stanchion.raftsm.model.SubscriptionFacts;
 import java.util.List;
 
@@ -21,15 +21,22 @@ record DurableName(String clientId, String durableName, String queueGroup) {
         return new DurableName("", group.substring(0, Math.max(0, colon)), group.substring(colon + 1));
     }
 
+    static DurableName of(ConsumerInfo consumer) {
+        String clientId =
+                consumer.getQueueGroup().isEmpty() ? consumer.getMembers(0).getClientId() : "";
+        return new DurableName(clientId, consumer.getDurableName(), consumer.getQueueGroup());
+    }
+
     /**
      * Finds what an operator means.
      *
+     * @param subscribed those of all subscriptions of the channel
      * @param name a durable name, a queue group, or both with a colon in between
      * @param clientId empty if the name is enough
      */
-    static DurableName find(ReplicaView replica, String channel, String name, String clientId) throws RefusedException {
-        List<DurableName> all = replica.subscriptionsOn(channel).stream()
-                .map(DurableName::of)
+    static DurableName find(List<DurableName> subscribed, String channel, String name, String clientId)
+            throws RefusedException {
+        List<DurableName> all = subscribed.stream()
                 .filter(known -> !known.shortName().isEmpty())
                 .distinct()
                 .toList();

@@ -25,6 +25,10 @@ final class Names {
         List<String> known = replica.sessions(0, Inventory.LIST_MAX).items().stream()
                 .map(SessionFacts::clientId)
                 .toList();
+        return unknownClient(known, clientId);
+    }
+
+    static RefusedException unknownClient(List<String> known, String clientId) {
         return new RefusedException(
                 Refused.UNKNOWN,
                 "there is no client \"" + clientId + "\""

@@ -6,8 +6,10 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.node.cluster.Group;
+import io.stanchion.node.log.AuditLog;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
@@ -79,8 +81,9 @@ public final class NodeRequests implements AutoCloseable {
                     content.readableBytes() - message.headerBytes(),
                     StandardCharsets.UTF_8);
             Subject reply = message.reply();
+            String who = who(message.sender());
             try {
-                thread.execute(() -> answer(message.subject(), nodeId, verb, change, reply));
+                thread.execute(() -> answer(who, message.subject(), nodeId, verb, change, reply));
             } catch (RejectedExecutionException e) {
                 log.warn("too many requests to change the group, or this node is stopping: {} node={}", verb, nodeId);
             }
@@ -88,7 +91,13 @@ public final class NodeRequests implements AutoCloseable {
         });
     }
 
-    private void answer(Subject subject, String nodeId, String verb, Change change, @Nullable Subject reply) {
+    /** The user is known only if the client has logged in, and is connected to this node. */
+    private static String who(@Nullable Sender sender) {
+        return (sender == null || sender.user().isEmpty() ? "a client" : sender.user()) + " (NATS request)";
+    }
+
+    private void answer(
+            String who, Subject subject, String nodeId, String verb, Change change, @Nullable Subject reply) {
         if (!raft.isLeader()) {
             return; // the leader has received it as well
         }
@@ -98,11 +107,8 @@ public final class NodeRequests implements AutoCloseable {
             publish(subject, reply, nodeId);
             return;
         }
-        if (refusal.isEmpty()) {
-            log.info("{} node \"{}\" as an operator asked", verb, nodeId);
-        } else {
-            log.warn("{} node \"{}\" was asked for and refused: {}", verb, nodeId, refusal);
-        }
+        AuditLog.note(
+                who, verb + " node \"" + nodeId + "\" " + (refusal.isEmpty() ? "is done" : "was refused: " + refusal));
         if (reply != null) {
             publish(reply, null, refusal.isEmpty() ? "+OK" : "-ERR " + verb + " node \"" + nodeId + "\": " + refusal);
         }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.ChannelNames;
 import io.stanchion.node.cluster.CommonLevel;
+import io.stanchion.node.log.AuditLog;
 import io.stanchion.proto.FullName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.AppendProto;
@@ -359,7 +360,9 @@ public final class Operations {
         if (replica.channel(channel) == null) {
             throw Names.unknownChannel(replica, channel);
         }
-        return DurableName.find(replica, channel, name, clientId);
+        List<DurableName> subscribed =
+                replica.subscriptionsOn(channel).stream().map(DurableName::of).toList();
+        return DurableName.find(subscribed, channel, name, clientId);
     }
 
     private String moveDurable(MoveDurableRequest request) throws RefusedException, InterruptedException {

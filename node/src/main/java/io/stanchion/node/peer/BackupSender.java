@@ -2,6 +2,7 @@ package io.stanchion.node.peer;
 
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.stanchion.node.log.AuditLog;
 import io.stanchion.proto.peer.BackupRequest;
 import io.stanchion.proto.peer.CheckpointChunk;
 import io.stanchion.proto.peer.CheckpointFile;
@@ -51,7 +52,7 @@ final class BackupSender implements Runnable {
                 throw new IOException("the disk of this node is nearly full; take the backup from another one");
             }
             try (Checkpoint checkpoint = source.newCheckpoint(request.getAtLeastIndex())) {
-                log.info("AUDIT: {}: takes a backup", who);
+                AuditLog.note(who, "takes a backup");
                 send(checkpoint);
                 log.info(
                         "the backup is complete, up to entry {}",

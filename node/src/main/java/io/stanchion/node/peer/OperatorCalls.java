@@ -58,9 +58,16 @@ public final class OperatorCalls {
         return call(host, port, FIRST_MILLIS, node -> node.status(StatusRequest.getDefaultInstance()));
     }
 
-    /** @throws IOException if the node does not answer; a change that it refuses is a reply */
-    public ChangeReply change(String host, int port, ChangeRequest request) throws IOException {
-        return call(host, port, CHANGE_MILLIS, node -> node.change(request));
+    /**
+     * @param caller the user and the machine, for the audit log
+     * @throws IOException if the node does not answer; a change that it refuses is a reply
+     */
+    public ChangeReply change(String host, int port, ChangeRequest request, String caller) throws IOException {
+        return call(
+                host,
+                port,
+                CHANGE_MILLIS,
+                node -> node.withInterceptors(CallerAddress.naming(caller)).change(request));
     }
 
     /** @throws IOException if the node does not answer; what it refuses is a reply */

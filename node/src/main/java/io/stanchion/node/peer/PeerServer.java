@@ -215,6 +215,7 @@ public final class PeerServer implements AutoCloseable {
                 caller.onError(refusal(objection));
                 return;
             }
+            String who = CallerAddress.who();
             slow.execute(() -> {
                 ChangeReply reply;
                 try {
@@ -224,6 +225,7 @@ public final class PeerServer implements AutoCloseable {
                             .setError(fault("a change", e))
                             .build();
                 }
+                ChangeAudit.note(who, request, reply);
                 caller.onNext(reply);
                 caller.onCompleted();
             });

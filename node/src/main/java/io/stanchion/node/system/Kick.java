@@ -2,7 +2,7 @@ package io.stanchion.node.system;
 
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionFacts;
-import io.stanchion.node.operate.AuditLog;
+import io.stanchion.node.log.AuditLog;
 
 /** Disconnects the client with the number {@code cid}. Most client libraries connect again at once. */
 final class Kick implements Service {

@@ -2,7 +2,7 @@ package io.stanchion.node.system;
 
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionFacts;
-import io.stanchion.node.operate.AuditLog;
+import io.stanchion.node.log.AuditLog;
 
 /** Tells the client with the number {@code cid} that this node is about to stop. What the client does then is up to its library. */
 final class LameDuck implements Service {

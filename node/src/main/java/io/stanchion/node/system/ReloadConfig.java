@@ -1,6 +1,6 @@
 package io.stanchion.node.system;
 
-import io.stanchion.node.operate.AuditLog;
+import io.stanchion.node.log.AuditLog;
 import java.util.function.Supplier;
 
 /** Reads the configuration of this node again, as the signal SIGHUP does. */

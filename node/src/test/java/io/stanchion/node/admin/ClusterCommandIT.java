@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.GatewayServer;
 import io.stanchion.gateway.security.SharedSecret;
+import io.stanchion.node.log.AuditLines;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.proto.peer.ChangeReply;
 import io.stanchion.proto.peer.Member;
@@ -65,15 +66,44 @@ class ClusterCommandIT {
             return a.dies();
         };
         b.onChange = request -> refusal("node c is not a member; the members are a, b");
-        assertThat(command("remove", "c")).isZero();
+        assertThat(command("remove", "--yes", "c")).isZero();
         assertThat(out.toString()).isEqualToIgnoringNewLines("node c is no member any more");
     }
 
     @Test
     void shouldRefuseToRemoveANodeThatNobodyHasSeenAsAMember() {
         a.onChange = request -> refusal("node x is not a member; the members are a, b, c");
-        assertThat(command("remove", "x")).isEqualTo(1);
+        assertThat(command("remove", "--yes", "x")).isEqualTo(1);
         assertThat(err.toString()).contains("node x is not a member");
+    }
+
+    @Test
+    void shouldRemoveNoMemberWithoutAConfirmation() {
+        AtomicInteger asked = new AtomicInteger();
+        a.onChange = request -> refusal("attempt " + asked.incrementAndGet());
+
+        assertThat(command("remove", "c")).isEqualTo(1);
+        assertThat(command("replace", "c", "d=127.0.0.1:6222")).isEqualTo(1);
+        assertThat(command("replace", "c", "d=127.0.0.1:6222", "--dry-run")).isZero();
+
+        assertThat(err.toString()).contains("This removes node c from cluster orders.", "add --yes");
+        assertThat(out.toString()).containsIgnoringWhitespaces("The members are then: a, b, d.");
+        assertThat(asked).hasValue(0);
+    }
+
+    @Test
+    void shouldLeaveAnAuditLineForEachChangeAndEachRefusal() {
+        String who = "AUDIT: " + Console.caller() + " (127.0.0.1): ";
+        try (AuditLines audit = new AuditLines()) {
+            command("transfer", "b");
+            a.onChange = request -> refusal("no majority");
+            command("remove", "--yes", "c");
+
+            assertThat(audit.lines())
+                    .contains(
+                            who + "asked to transfer the leadership to node b: done",
+                            who + "asked to remove node c: failed: no majority");
+        }
     }
 
     @Test
@@ -82,7 +112,7 @@ class ClusterCommandIT {
         a.onChange = request -> asked.incrementAndGet() < 3
                 ? ChangeReply.newBuilder().setTooSoon(true).setError("too soon").build()
                 : ChangeReply.newBuilder().setDone("done").build();
-        assertThat(command("remove", "c")).isZero();
+        assertThat(command("remove", "--yes", "c")).isZero();
         assertThat(asked).hasValue(3);
     }
 
@@ -93,7 +123,7 @@ class ClusterCommandIT {
                 .setLeader(b.member())
                 .build();
         b.onChange = request -> ChangeReply.newBuilder().setDone("b did it").build();
-        assertThat(command("remove", "c")).isZero();
+        assertThat(command("remove", "--yes", "c")).isZero();
         assertThat(out.toString()).contains("b did it");
     }
 
@@ -178,6 +208,23 @@ class ClusterCommandIT {
             assertThat(execute("status", "--peer", address, "-c", file.toString()))
                     .isZero();
             assertThat(out.toString()).contains("as node s sees them");
+        }
+    }
+
+    @Test
+    void shouldIgnoreErrorsInSettingsThatItDoesNotNeed(@TempDir Path folder) throws Exception {
+        String secret = "known to the nodes only";
+        String text =
+                "prot: 4222\ninclude users.conf\nstreaming { id: orders, cluster { secret: \"" + secret + "\" } }";
+        Path file = Files.writeString(folder.resolve("any.conf"), text);
+        PeerTls tls = PeerTls.with(SharedSecret.identity(secret, "orders"));
+        try (ScriptedNode secured = ScriptedNode.start("orders", "s", tls)) {
+            String[] status = {"status", "--peer", "127.0.0.1:" + secured.port(), "-c", file.toString()};
+            assertThat(execute(status)).as(err.toString()).isZero();
+
+            Files.writeString(file, text.replace("secret:", "secrte:"));
+            assertThat(execute(status)).isEqualTo(1);
+            assertThat(err.toString()).contains("did you mean secret?");
         }
     }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.node.admin.LocalNodes.Running;
-import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.ClusterConfig.Member;
-import io.stanchion.node.config.ElectionTimeouts;
+import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.PeerSecurity;
 import io.stanchion.node.peer.PeerAddress;
 import java.nio.file.Path;
@@ -18,26 +18,23 @@ class LocalNodesTest {
     private static Running node(String clusterId, String nodeId, int peerPort, String listenHost) {
         Member self = new Member(nodeId, "10.0.0.1", peerPort, peerPort + 1);
         Member other = new Member("other", "10.0.0.9", 6222, 6223);
-        return new Running(
-                7,
-                clusterId,
-                new ClusterConfig(
-                        nodeId,
-                        List.of(self, other),
-                        listenHost,
-                        new ElectionTimeouts(1, 2),
-                        false,
-                        0,
-                        PeerSecurity.NONE));
+        return running(7, clusterId, List.of(self, other), listenHost);
     }
 
     private static Running single() {
-        Member self = new Member("alone", "127.0.0.1", 0, 0);
-        return new Running(
-                8,
-                "test-cluster",
-                new ClusterConfig(
-                        "alone", List.of(self), "127.0.0.1", new ElectionTimeouts(1, 2), false, 0, PeerSecurity.NONE));
+        return running(8, "test-cluster", List.of(new Member("alone", "127.0.0.1", 0, 0)), "127.0.0.1");
+    }
+
+    private static Running running(long pid, String clusterId, List<Member> members, String listenHost) {
+        NodeContact contact = new NodeContact(
+                clusterId,
+                members.get(0),
+                members,
+                listenHost,
+                PeerSecurity.NONE,
+                NodeConfig.Store.FILE,
+                Path.of("data"));
+        return Running.of(pid, Path.of("/nowhere"), contact);
     }
 
     @Test

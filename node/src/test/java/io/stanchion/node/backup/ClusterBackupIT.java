@@ -55,7 +55,8 @@ class ClusterBackupIT {
 
     private long sessionsIn(Manifest backup) throws IOException, InterruptedException {
         try (BackupFolder folder = BackupFolder.openToRead(backups)) {
-            assertThat(new Verification(folder).compareFiles()).isEmpty();
+            assertThat(new Verification(folder).compareFiles((step, bytes) -> read -> {}))
+                    .isEmpty();
             return new Verification(folder)
                     .open(backup, Encryption.off())
                     .totals()
@@ -162,7 +163,7 @@ class ClusterBackupIT {
         content[content.length / 2]++;
         Files.write(table, content);
         try (BackupFolder folder = BackupFolder.openToRead(backups)) {
-            assertThat(new Verification(folder).compareFiles())
+            assertThat(new Verification(folder).compareFiles((step, bytes) -> read -> {}))
                     .containsExactly(table + " is damaged; the backups of " + backup.time()
                             + " need it; delete it, and the next backup copies it again if the node still has it");
         }

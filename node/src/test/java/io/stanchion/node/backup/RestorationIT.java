@@ -57,7 +57,7 @@ class RestorationIT {
     private long restore(NodeConfig config) throws IOException, InterruptedException {
         try (BackupFolder folder = BackupFolder.openToRead(backups)) {
             return new Restoration(config)
-                    .restore(folder, folder.backups().get(0))
+                    .restore(folder, folder.backups().get(0), (step, bytes) -> read -> {})
                     .totals()
                     .sessions();
         }

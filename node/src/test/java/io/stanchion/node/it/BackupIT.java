@@ -94,10 +94,15 @@ class BackupIT {
                 backUp(cluster);
                 ClusterTestBase.publish(alice, "orders", "too late");
             }
+            assertThat(run(new BackupCommand(), "drop", backups.toString(), "--keep", "1"))
+                    .as("it is not confirmed")
+                    .isEqualTo(1);
+            assertThat(out.toString()).containsPattern("This deletes \\d+ of \\d+ backups, up to");
             assertThat(run(new BackupCommand(), "verify", backups.toString()))
                     .as(out.toString())
                     .isZero();
-            assertThat(out.toString()).contains("4 messages in 1 channel");
+            assertThat(out.toString())
+                    .contains("backups are as they were written", "comparing checksums (", "reading all messages", "4 messages in 1 channel");
             assertThat(run(new RestoreCommand(), backups.toString(), "-c", configOf(first)))
                     .as("there is data")
                     .isEqualTo(1);
@@ -109,6 +114,7 @@ class BackupIT {
             assertThat(run(new RestoreCommand(), backups.toString(), "-c", configOf(first)))
                     .as(out.toString())
                     .isZero();
+            assertThat(out.toString()).contains("copying the files (", "opening the database");
             startFrom(cluster, first);
 
             try (StanClients clients = new StanClients(cluster)) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.Message;
+import io.stanchion.node.log.AuditLines;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,11 @@ class NodeRequestsIT {
             assertThat(ask(nats, cluster, "remove", "x"))
                     .startsWith("-ERR removing node \"x\": node x is not a member; the members are ");
             assertThat(ask(nats, cluster, "add", follower.id())).isEqualTo("+OK");
-            assertThat(ask(nats, cluster, "remove", follower.id())).isEqualTo("+OK");
+            try (AuditLines audit = new AuditLines()) {
+                assertThat(ask(nats, cluster, "remove", follower.id())).isEqualTo("+OK");
+                assertThat(audit.lines())
+                        .contains("AUDIT: a client (NATS request): removing node \"" + follower.id() + "\" is done");
+            }
             await().until(follower::isRemoved);
         }
     }

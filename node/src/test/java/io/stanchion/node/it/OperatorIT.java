@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.streaming.StreamingConnection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An operator's commands at a cluster with real clients, whichever node is asked. */
@@ -71,13 +72,13 @@ class OperatorIT extends ClusterTestBase {
         String channel = "deleted-" + through;
         stall(channel, through);
         TestNode asked = through.of(cluster());
-        Shell refused = Shell.run(asked, "delete-channel", channel);
+        Shell refused = Shell.run(asked, "delete-channel", "--yes", channel);
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.err())
                 .contains(channel + "-worker uses channel " + channel)
                 .contains("--force");
 
-        assertThat(words(Shell.run(asked, "delete-channel", channel, "--force")))
+        assertThat(words(Shell.run(asked, "delete-channel", "--yes", channel, "--force")))
                 .isEqualTo("deleted channel " + channel + " with 4 messages; " + channel
                         + "-worker gets nothing more from it until it subscribes again");
         assertThat(Shell.run(asked, "channels", channel).err()).contains("there is no channel");
@@ -96,16 +97,16 @@ class OperatorIT extends ClusterTestBase {
         String channel = "purged-" + through;
         publish(open("purger-" + through, through), channel, "1", "2", "3", "4");
         TestNode asked = through.of(cluster());
-        assertThat(words(Shell.run(asked, "purge", channel, "--up-to", "2")))
+        assertThat(words(Shell.run(asked, "purge", "--yes", channel, "--up-to", "2")))
                 .isEqualTo("deleted 2 messages of channel " + channel);
         assertThat(Shell.run(asked, "peek", channel).out().lines())
                 .satisfiesExactly(
                         third -> assertThat(third).startsWith("3 ").endsWith(" 3"),
                         fourth -> assertThat(fourth).startsWith("4 ").endsWith(" 4"));
-        assertThat(words(Shell.run(asked, "purge", channel, "--older-than", "1h")))
+        assertThat(words(Shell.run(asked, "purge", "--yes", channel, "--older-than", "1h")))
                 .startsWith("deleted 0 messages");
-        assertThat(words(Shell.run(asked, "purge", channel, "--all"))).startsWith("deleted 2 messages");
-        assertThat(Shell.run(asked, "purge", channel).status()).isEqualTo(2);
+        assertThat(words(Shell.run(asked, "purge", "--yes", channel, "--all"))).startsWith("deleted 2 messages");
+        assertThat(Shell.run(asked, "purge", "--yes", channel).status()).isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -114,8 +115,10 @@ class OperatorIT extends ClusterTestBase {
         String channel = "ended-" + through;
         stall(channel, through);
         TestNode asked = through.of(cluster());
-        assertThat(Shell.run(asked, "delete-durable", channel, "archive").err()).contains("--force");
-        assertThat(words(Shell.run(asked, "disconnect", channel + "-worker")))
+        assertThat(Shell.run(asked, "delete-durable", "--yes", channel, "archive")
+                        .err())
+                .contains("--force");
+        assertThat(words(Shell.run(asked, "disconnect", "--yes", channel + "-worker")))
                 .startsWith("disconnected client " + channel + "-worker, which had 1 subscription");
         await().untilAsserted(() -> assertThat(words(Shell.run(asked, "explain", channel, "archive")))
                 .contains("is offline: no client uses it"));
@@ -126,8 +129,10 @@ class OperatorIT extends ClusterTestBase {
                                 .as("nobody is online")
                                 .containsPattern(channel + " +archive +6 "));
 
-        assertThat(Shell.run(asked, "delete-durable", channel, "archiv").err()).contains("did you mean \"archive\"?");
-        assertThat(words(Shell.run(asked, "delete-durable", channel, "archive")))
+        assertThat(Shell.run(asked, "delete-durable", "--yes", channel, "archiv")
+                        .err())
+                .contains("did you mean \"archive\"?");
+        assertThat(words(Shell.run(asked, "delete-durable", "--yes", channel, "archive")))
                 .isEqualTo("deleted durable archive of client " + channel + "-worker of channel " + channel);
         assertThat(words(Shell.run(asked, "explain", channel))).startsWith("Nobody subscribes to " + channel);
     }
@@ -143,17 +148,44 @@ class OperatorIT extends ClusterTestBase {
         publish(open(channel + "-publisher", through), channel, "1", "2", "3");
         received.awaitTexts("1", "2", "3");
         TestNode asked = through.of(cluster());
-        assertThat(words(Shell.run(asked, "move-durable", channel, "archive", "--to", "2")))
+        assertThat(words(Shell.run(asked, "move-durable", "--yes", channel, "archive", "--to", "2")))
                 .contains("to message 2; it gets 2 stored messages from there on");
         received.awaitTexts("1", "2", "3", "2", "3");
 
-        assertThat(words(Shell.run(asked, "move-durable", channel, "archive", "--to-end")))
+        assertThat(words(Shell.run(asked, "move-durable", "--yes", channel, "archive", "--to-end")))
                 .endsWith("to message 4, so it gets what is published from now on");
-        assertThat(words(Shell.run(asked, "move-durable", channel, "archive", "--to-time", "1h")))
+        assertThat(words(Shell.run(asked, "move-durable", "--yes", channel, "archive", "--to-time", "1h")))
                 .contains("to message 1; it gets 3 stored messages");
         received.awaitTexts("1", "2", "3", "2", "3", "1", "2", "3");
-        assertThat(Shell.run(asked, "move-durable", channel, "archive").status())
+        assertThat(Shell.run(asked, "move-durable", "--yes", channel, "archive").status())
                 .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | purge @ --all                     | This deletes 4 of the 4 messages of channel @.
+            2 | purge @ --older-than 1h           | This deletes 0 of the 4 messages
+            3 | limit-channel @ --max-msgs 1      | max_msgs deletes 3 messages at once.
+            4 | limit-channel > --max-msgs 1      | This changes the limits for >, which matches
+            5 | delete-channel @ --force          | This deletes channel @ with 4 messages and 1 subscription.
+            6 | delete-durable @ archive --force  | of channel @ with its position. It is 4 messages behind.
+            7 | move-durable @ archive --to 4     | It skips at least 3 unacknowledged messages.
+            8 | disconnect kept8-worker           | client kept8-worker and its 1 subscription.
+            """)
+    void shouldChangeNothingWithoutAConfirmation(int number, String command, String effect) throws Exception {
+        String channel = "kept" + number;
+        stall(channel, Through.LEADER);
+        TestNode asked = cluster().awaitFollower();
+        String line = command.replace("@", channel);
+        String expected = effect.replace("@", channel);
+        await().untilAsserted(() -> assertThat(words(Shell.run(asked, (line + " --dry-run --yes").split(" "))))
+                .contains(expected));
+
+        Shell unconfirmed = Shell.run(asked, line.split(" "));
+
+        assertThat(unconfirmed.status()).isEqualTo(1);
+        assertThat(unconfirmed.err().replaceAll("\\s+", " ")).contains(expected, "add --yes");
+        assertThat(Shell.run(asked, "durables", channel).out()).containsPattern("archive +4 .*-worker@");
     }
 
     @Test
@@ -171,7 +203,7 @@ class OperatorIT extends ClusterTestBase {
         String channel = "limited-" + through;
         publish(open(channel + "-publisher", through), channel, "1", "2", "3", "4", "5");
         TestNode asked = through.of(cluster());
-        assertThat(words(Shell.run(asked, "limit-channel", channel, "--max-msgs", "3", "--max-age", "7d")))
+        assertThat(words(Shell.run(asked, "limit-channel", "--yes", channel, "--max-msgs", "3", "--max-age", "7d")))
                 .startsWith("set limits of channel " + channel + ": max_msgs is 3 instead of ")
                 .endsWith("max_age is 168h instead of unlimited; deleted 2 messages beyond the limits");
         for (TestNode node : cluster().nodes()) {
@@ -185,7 +217,7 @@ class OperatorIT extends ClusterTestBase {
                 .containsPattern("max_msgs +3 +an operator")
                 .containsPattern("max_subs +\\w+ +the configuration");
 
-        assertThat(words(Shell.run(asked, "limit-channel", channel, "--reset")))
+        assertThat(words(Shell.run(asked, "limit-channel", "--yes", channel, "--reset")))
                 .startsWith("forgot the limits that were set for channel " + channel);
         assertThat(Shell.run(asked, "limit-channel", channel).out()).doesNotContain("an operator");
     }
@@ -195,7 +227,7 @@ class OperatorIT extends ClusterTestBase {
         StreamingConnection publisher = open("family-publisher", Through.LEADER);
         publish(publisher, "family.a", "1", "2", "3");
         TestNode asked = cluster().awaitFollower();
-        assertThat(words(Shell.run(asked, "limit-channel", "family.*", "--max-msgs", "2")))
+        assertThat(words(Shell.run(asked, "limit-channel", "--yes", "family.*", "--max-msgs", "2")))
                 .isEqualTo("set limits for family.*, which stands for 1 channel at present: max_msgs is 2; deleted 1"
                         + " message beyond the limits");
         publish(publisher, "family.b", "1", "2", "3");
@@ -207,9 +239,9 @@ class OperatorIT extends ClusterTestBase {
                 .containsPattern("family.\\* +max_msgs +2");
         assertThat(Shell.run(asked, "channels", "family.*").out()).containsPattern("family.b +2 ");
 
-        assertThat(words(Shell.run(asked, "limit-channel", "family.*", "--reset")))
+        assertThat(words(Shell.run(asked, "limit-channel", "--yes", "family.*", "--reset")))
                 .startsWith("no limits are set for family.* any more");
-        assertThat(words(Shell.run(asked, "limit-channel", "family.*", "--reset")))
+        assertThat(words(Shell.run(asked, "limit-channel", "--yes", "family.*", "--reset")))
                 .isEqualTo("no limits were set for family.*, so nothing was changed");
         assertThat(Shell.run(asked, "limit-channel", "family.b").out()).doesNotContain("an operator");
     }
@@ -217,19 +249,19 @@ class OperatorIT extends ClusterTestBase {
     @Test
     void shouldRefuseLimitsThatMakeNoSense() throws Exception {
         TestNode asked = cluster().awaitFollower();
-        assertThat(Shell.run(asked, "limit-channel", "nowhere", "--max-msgs", "3")
+        assertThat(Shell.run(asked, "limit-channel", "--yes", "nowhere", "--max-msgs", "3")
                         .err())
                 .startsWith("there is no channel \"nowhere\"");
-        assertThat(Shell.run(asked, "limit-channel", "orders..*", "--max-msgs", "3")
+        assertThat(Shell.run(asked, "limit-channel", "--yes", "orders..*", "--max-msgs", "3")
                         .err())
                 .contains("stands for no channel");
-        assertThat(Shell.run(asked, "limit-channel", "o".repeat(1024) + ".*", "--max-msgs", "3")
+        assertThat(Shell.run(asked, "limit-channel", "--yes", "o".repeat(1024) + ".*", "--max-msgs", "3")
                         .err())
                 .contains("stands for no channel");
-        assertThat(Shell.run(asked, "limit-channel", "NOWHERE/*", "--max-msgs", "3")
+        assertThat(Shell.run(asked, "limit-channel", "--yes", "NOWHERE/*", "--max-msgs", "3")
                         .err())
                 .contains("\"NOWHERE\" is not among the \"more_accounts\"");
-        assertThat(Shell.run(asked, "limit-channel", "nowhere", "--max-age", "soon")
+        assertThat(Shell.run(asked, "limit-channel", "--yes", "nowhere", "--max-age", "soon")
                         .status())
                 .isEqualTo(2);
     }

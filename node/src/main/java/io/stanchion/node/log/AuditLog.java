@@ -1,4 +1,4 @@
-package io.stanchion.node.operate;
+package io.stanchion.node.log;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

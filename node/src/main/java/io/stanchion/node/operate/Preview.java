@@ -1,0 +1,132 @@
+package io.stanchion.node.operate;
+
+import static io.stanchion.node.operate.ClusterQueries.firstSequence;
+import static io.stanchion.node.operate.Words.count;
+
+import io.stanchion.proto.operate.ChannelInfo;
+import io.stanchion.proto.operate.ConsumerInfo;
+import io.stanchion.proto.operate.DeleteChannelRequest;
+import io.stanchion.proto.operate.DeleteDurableRequest;
+import io.stanchion.proto.operate.MemberInfo;
+import io.stanchion.proto.operate.MoveDurableRequest;
+import io.stanchion.proto.operate.OperatorReply;
+import io.stanchion.proto.operate.OperatorRequest;
+import io.stanchion.proto.operate.PurgeRequest;
+import java.io.IOException;
+
+/**
+ * What a destructive request would do. It is determined with read-only requests.
+ *
+ * @param effect in sentences
+ * @param request bound to the channel, the consumer and the messages that the sentences describe. It does not affect later ones
+ */
+public record Preview(String effect, OperatorRequest request) {
+    /** Answers read-only requests. */
+    @FunctionalInterface
+    public interface Cluster {
+        /** @throws IOException with the reason, if the request is refused */
+        OperatorReply ask(OperatorRequest.Builder question) throws IOException;
+    }
+
+    /** @throws IOException with the reason, if the request names something unknown, or lacks {@code force} */
+    public static Preview of(OperatorRequest request, Cluster cluster) throws IOException {
+        ClusterQueries queries = new ClusterQueries(cluster);
+        OperatorRequest.Builder bound = request.toBuilder();
+        String effect = switch (request.getRequestCase()) {
+            case PURGE -> purge(bound.getPurgeBuilder(), queries);
+            case LIMIT_CHANNEL -> LimitPreview.describe(bound.getLimitChannelBuilder(), queries);
+            case DELETE_CHANNEL -> deleteChannel(bound.getDeleteChannelBuilder(), queries);
+            case MOVE_DURABLE -> moveDurable(bound.getMoveDurableBuilder(), queries);
+            case DELETE_DURABLE -> deleteDurable(bound.getDeleteDurableBuilder(), queries);
+            case DISCONNECT -> disconnect(request.getDisconnect().getClientId(), queries);
+            default -> throw new IllegalArgumentException(request.getRequestCase() + " is not destructive");
+        };
+        return new Preview(effect, bound.build());
+    }
+
+    private static String purge(PurgeRequest.Builder purge, ClusterQueries queries) throws IOException {
+        ChannelInfo channel = queries.channel(purge.getChannel());
+        long last = channel.getLastSequence();
+        if (purge.getUpTo() > 0) {
+            last = Math.min(last, purge.getUpTo());
+        }
+        if (purge.getOlderThanMillis() > 0) {
+            last = Math.min(last, queries.firstYoungerThan(channel, purge.getOlderThanMillis()) - 1);
+        }
+        purge.setChannelId(channel.getChannelId());
+        if (last > 0) { // 0 would stand for no upper bound
+            purge.setUpTo(last);
+        }
+        return "This deletes %d of the %s of channel %s."
+                .formatted(
+                        Math.max(0, last + 1 - firstSequence(channel)),
+                        count(channel.getMessages(), "message"),
+                        channel.getName());
+    }
+
+    private static String deleteChannel(DeleteChannelRequest.Builder delete, ClusterQueries queries)
+            throws IOException {
+        ChannelInfo channel = queries.channel(delete.getChannel());
+        requireUnused(channel.getOnline(), delete.getForce(), "channel " + channel.getName());
+        delete.setChannelId(channel.getChannelId());
+        return "This deletes channel %s with %s and %s."
+                .formatted(
+                        channel.getName(),
+                        count(channel.getMessages(), "message"),
+                        count(channel.getSubscriptions(), "subscription"));
+    }
+
+    private static String deleteDurable(DeleteDurableRequest.Builder delete, ClusterQueries queries)
+            throws IOException {
+        ConsumerInfo consumer = queries.consumer(delete.getChannel(), delete.getName(), delete.getClientId());
+        long online =
+                consumer.getMembersList().stream().filter(MemberInfo::getOnline).count();
+        requireUnused(online, delete.getForce(), title(consumer));
+        delete.setConsumerId(consumer.getConsumerId());
+        return "This deletes %s with its position. It is %s behind."
+                .formatted(title(consumer), count(consumer.getLag(), "message"));
+    }
+
+    private static void requireUnused(long subscribers, boolean isForced, String what) throws IOException {
+        if (subscribers > 0 && !isForced) {
+            throw new IOException(what + " has " + count(subscribers, "subscriber")
+                    + " online; stop the clients first, or add --force");
+        }
+    }
+
+    private static String moveDurable(MoveDurableRequest.Builder move, ClusterQueries queries) throws IOException {
+        ConsumerInfo consumer = queries.consumer(move.getChannel(), move.getName(), move.getClientId());
+        ChannelInfo channel = queries.channel(move.getChannel());
+        long end = channel.getLastSequence() + 1;
+        long next = Math.max(firstSequence(channel), Math.min(end, target(move, channel, queries)));
+        move.setConsumerId(consumer.getConsumerId());
+        long skipped = consumer.getLag() - (end - next);
+        return "This moves %s to message %d. It is %s behind now, and %d afterwards."
+                        .formatted(title(consumer), next, count(consumer.getLag(), "message"), end - next)
+                + (skipped > 0 ? " It skips at least " + count(skipped, "unacknowledged message") + "." : "");
+    }
+
+    private static long target(MoveDurableRequest.Builder move, ChannelInfo channel, ClusterQueries queries)
+            throws IOException {
+        if (move.getToSequence() > 0) {
+            return move.getToSequence();
+        } else if (move.getToAgeMillis() > 0) {
+            return queries.firstYoungerThan(channel, move.getToAgeMillis());
+        } else if (move.getToTimeMillis() != 0) {
+            return queries.firstSince(channel, move.getToTimeMillis());
+        }
+        return move.getToEnd() ? channel.getLastSequence() + 1 : firstSequence(channel);
+    }
+
+    private static String disconnect(String clientId, ClusterQueries queries) throws IOException {
+        String subscriptions = queries.client(clientId)
+                .map(client -> count(client.getSubscriptions(), "subscription"))
+                .orElse("subscriptions");
+        return "This ends the session of client %s and its %s. Only its durables keep their positions."
+                .formatted(clientId, subscriptions);
+    }
+
+    private static String title(ConsumerInfo consumer) {
+        return DurableName.of(consumer) + " of channel " + consumer.getChannel();
+    }
+}

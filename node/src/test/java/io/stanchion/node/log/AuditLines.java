@@ -1,0 +1,37 @@
+package io.stanchion.node.log;
+
+import java.io.StringWriter;
+import java.util.List;
+import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Appender;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.appender.WriterAppender;
+
+/** Collects the audit lines of this JVM until it is closed. */
+public final class AuditLines implements AutoCloseable {
+    private final StringWriter written = new StringWriter();
+    private final Logger logger = (Logger) LogManager.getLogger(AuditLog.class);
+    private final Level formerLevel = logger.getLevel();
+    private final Appender appender = WriterAppender.newBuilder()
+            .setName("audit lines")
+            .setTarget(written)
+            .build();
+
+    public AuditLines() {
+        appender.start();
+        logger.addAppender(appender);
+        logger.setLevel(Level.INFO);
+    }
+
+    public List<String> lines() {
+        return written.toString().lines().toList();
+    }
+
+    @Override
+    public void close() {
+        logger.removeAppender(appender);
+        logger.setLevel(formerLevel);
+        appender.stop();
+    }
+}
