@@ -1,5 +1,5 @@
 # Takes a backup of the cluster every hour, as docs/tasks.md says. Here the release is called "orders" and has three nodes. Write your names, your
-# image and the size of the volume into this file.
+# image and the size of the volume into this file. The job needs only the secret of the cluster, and none for users or certificates.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -1,5 +1,5 @@
 # Makes the data of the first node from the latest backup, as docs/tasks.md says. Here the release is called "orders". Write your names, your image
-# and the size of the volume into this file. If the chart has secrets for users or certificates, mount them as in the pods of the nodes.
+# and the size of the volume into this file. If the chart has users, the volume "auth" must name their secret (auth.secret.name).
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -43,6 +43,8 @@ spec:
           mountPath: /backup
         - name: config
           mountPath: /etc/stanchion/config
+        - name: auth
+          mountPath: /etc/stanchion/auth
   volumes:
     - name: data
       persistentVolumeClaim:
@@ -53,3 +55,7 @@ spec:
     - name: config
       configMap:
         name: orders-config
+    - name: auth
+      secret:
+        secretName: orders-users
+        optional: true

@@ -187,6 +187,18 @@ groups:
             The disk of node {{ $labels.instance }} has {{ $value | humanize1024 }}B left, and may be full within a day.
             Run "stanchion channels" to see what takes the space, and set limits for the largest channels.
 
+      # For hourly backups: it fires three hours after the last one. For daily backups, write 25h and 25 * 3600. The range outlasts a restart
+      # of the node, which forgets the time.
+      - alert: StanchionBackupMissing
+        expr: time() - max by (job) (max_over_time(stanchion_backup_timestamp_seconds[90m])) > 90 * 60
+        for: 90m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            No backup of {{ $labels.job }} has succeeded recently. Read the output of the job that runs "stanchion backup", and run
+            "stanchion backup list DIRECTORY" to see the latest one.
+
       - alert: StanchionCertificateExpires
         expr: stanchion_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels:

@@ -24,7 +24,7 @@ stan:
   credentials: {} # secret: {name: nats-credentials, key: stanchion.creds}
 
 store:
-  type: file # or memory
+  type: file # or memory: the data ends with the pod. The nodes of a cluster then keep it in files, on a volume of the type emptyDir
   limits: {} # the block store_limits: {max_msgs: 10000, channels: {"orders.*": {max_age: 24h}}}
   config: "" # more lines for the block "streaming" of the configuration
 

@@ -59,6 +59,9 @@ down. If none is ready, there is nothing to lose.
 {{- end -}}
 
 {{- define "stan.config" -}}
+{{- if not (hasPrefix (printf "%s/" (clean .Values.store.volume.mount)) (printf "%s/" (clean .Values.store.file.path))) -}}
+{{- fail (printf "store.file.path (%s) must be on the volume; put it below store.volume.mount (%s)" .Values.store.file.path .Values.store.volume.mount) -}}
+{{- end -}}
 http: 8222
 debug: {{ .Values.stan.logging.debug | default false }}
 trace: {{ .Values.stan.logging.trace | default false }}
@@ -91,7 +94,8 @@ include "../auth/{{ .Values.auth.secret.key }}"
 streaming {
   id: {{ .Values.stan.clusterID | default (include "stan.name" .) | quote }}
   dir: {{ .Values.store.file.path | quote }}
-  store: {{ .Values.store.type }}
+  {{- /* The nodes of a cluster need a file store. For the type "memory", it is on a volume that ends with the pod. */}}
+  store: {{ if include "stan.clustered" . }}file{{ else }}{{ .Values.store.type }}{{ end }}
   {{- with .Values.store.limits }}
   store_limits: {{ toRawJson . }}
   {{- end }}

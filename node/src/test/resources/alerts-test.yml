@@ -78,3 +78,23 @@ tests:
       - expr: count by (of) (ALERTS{alertname="StanchionMetricsLeftOut",alertstate="firing"})
         eval_time: 90m
         exp_samples: [{labels: '{of="channels"}', value: 1}]
+
+  # "stopped" has its last backup after one hour. The node of "restarted" forgets each backup after ten minutes.
+  - name: backups that have stopped or have never begun are noticed, and a restart is no reason for an alert
+    interval: 1m
+    input_series:
+      - series: stanchion_backup_timestamp_seconds{job="stopped",instance="a"}
+        values: 0x59 3600x240
+      - series: stanchion_backup_timestamp_seconds{job="never",instance="a"}
+        values: 0x300
+      - series: stanchion_backup_timestamp_seconds{job="restarted",instance="a"}
+        values: 0x59 3600x9 0x49 7200x9 0x49 10800x9 0x49 14400x9 0x49
+      - series: stanchion_backup_timestamp_seconds{job="restarted",instance="b"}
+        values: 0x300
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="StanchionBackupMissing",alertstate="firing"})
+        eval_time: 230m
+        exp_samples: [{labels: '{job="never"}', value: 1}]
+      - expr: count by (job) (ALERTS{alertname="StanchionBackupMissing",alertstate="firing"})
+        eval_time: 290m
+        exp_samples: [{labels: '{job="never"}', value: 1}, {labels: '{job="stopped"}', value: 1}]

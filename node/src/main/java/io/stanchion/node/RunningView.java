@@ -84,6 +84,11 @@ record RunningView(
     }
 
     @Override
+    public Instant lastBackup() {
+        return links.lastBackup();
+    }
+
+    @Override
     public long raftLogBytes() {
         return raftLogSize.bytes();
     }

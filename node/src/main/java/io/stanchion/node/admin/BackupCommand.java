@@ -106,10 +106,21 @@ public final class BackupCommand implements Callable<Integer> {
                             .println("This backup may not be usable: " + made.doubt() + ". Earlier ones are kept.");
                     return false;
                 }
+                report(door);
                 tellDropped(folder.drop(kept, made.backup()));
             }
             return true;
         });
+    }
+
+    /** For the metric that the alert on missing backups watches. The backup is good even if no node hears of it. */
+    private void report(Door door) {
+        try {
+            PeerAddress node = door.findAlive();
+            door.calls().reportBackup(node.host(), node.port());
+        } catch (IOException e) {
+            commandLine().getErr().println("The backup is stored, but the metrics will not show it: " + e.getMessage());
+        }
     }
 
     private void tellDropped(List<Manifest> dropped) {

@@ -28,6 +28,7 @@ import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.store.CheckpointSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -283,6 +284,12 @@ public final class ClusterLinks implements Membership.Peers, GroupWatch.Contacts
 
     public List<PeerFacts> peers() {
         return addresses(known.memberPlaces()).stream().map(mesh::facts).toList();
+    }
+
+    /** When a backup was last reported to this node; the epoch if none was. */
+    public Instant lastBackup() {
+        PeerServer open = server;
+        return open == null ? Instant.EPOCH : open.lastBackup();
     }
 
     public CheckpointSource checkpoints() {

@@ -60,6 +60,10 @@ final class MetricsPage {
         counter("stanchion_raft_hand_overs", "Times that this node gave its leadership away", node::handOvers);
         gauge("stanchion_raft_log_bytes", "Size of the Raft log on disk", node::raftLogBytes);
         gauge(
+                "stanchion_backup_timestamp_seconds",
+                "When a stored backup was last reported to this node, Unix time; 0 if none was since its start",
+                () -> node.lastBackup().getEpochSecond());
+        gauge(
                 "stanchion_peers",
                 "Other members of the cluster",
                 () -> node.peers().size());

@@ -67,6 +67,9 @@ public interface NodeView {
     /** Size of the Raft log on disk. */
     long raftLogBytes();
 
+    /** When a backup of the cluster was last reported to this node; the epoch if none was since its start. */
+    Instant lastBackup();
+
     int connectedPeers();
 
     /** All nodes that clients can connect to. */

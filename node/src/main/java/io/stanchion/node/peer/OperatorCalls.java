@@ -104,6 +104,15 @@ public final class OperatorCalls {
         }
     }
 
+    /** Tells a node that a backup of its cluster is stored and usable. The node that has sent the backup cannot know that. */
+    public void reportBackup(String host, int port) throws IOException {
+        call(
+                host,
+                port,
+                FIRST_MILLIS,
+                node -> node.withInterceptors(BackupReports.reporting()).status(StatusRequest.getDefaultInstance()));
+    }
+
     private <T> T call(String host, int port, long millis, Function<PeerGrpc.PeerBlockingStub, T> question)
             throws IOException {
         return connect(host, port, node -> question.apply(node.withDeadlineAfter(millis, TimeUnit.MILLISECONDS)));

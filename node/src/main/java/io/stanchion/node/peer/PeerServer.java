@@ -30,6 +30,7 @@ import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.proto.peer.StatusRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -49,6 +50,7 @@ public final class PeerServer implements AutoCloseable {
     private final PeerMesh mesh;
     private final @Nullable LimitedPort limited;
     private final Server server;
+    private final BackupReports backups = new BackupReports();
 
     /** Runs slow work: checkpoints and changes of members. Idle threads end. */
     private final ExecutorService slow = Executors.newCachedThreadPool(task -> {
@@ -82,6 +84,7 @@ public final class PeerServer implements AutoCloseable {
                 .addService(new Service())
                 .callExecutor(new MeshOnLoop())
                 .intercept(new CallerAddress())
+                .intercept(backups)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .permitKeepAliveTime(500, TimeUnit.MILLISECONDS)
@@ -98,6 +101,11 @@ public final class PeerServer implements AutoCloseable {
 
     public int port() {
         return server.getPort();
+    }
+
+    /** When a backup was last reported to this node; the epoch if none was. */
+    public Instant lastBackup() {
+        return backups.last();
     }
 
     @Override

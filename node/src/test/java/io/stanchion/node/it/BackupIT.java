@@ -46,6 +46,24 @@ class BackupIT {
                         configOf(cluster.nodes().get(0))))
                 .as(out.toString())
                 .isZero());
+        assertThat(cluster.nodes().get(0).metrics())
+                .anyMatch(line -> line.matches("stanchion_backup_timestamp_seconds [1-9].*"));
+    }
+
+    private void verifyAfterAnUnconfirmedDrop() {
+        assertThat(run(new BackupCommand(), "drop", backups.toString(), "--keep", "1"))
+                .as("it is not confirmed")
+                .isEqualTo(1);
+        assertThat(out.toString()).containsPattern("This deletes \\d+ of \\d+ backups, up to");
+        assertThat(run(new BackupCommand(), "verify", backups.toString()))
+                .as(out.toString())
+                .isZero();
+        assertThat(out.toString())
+                .contains(
+                        "backups are as they were written",
+                        "comparing checksums (",
+                        "reading all messages",
+                        "4 messages in 1 channel");
     }
 
     private static Received subscribe(StreamingConnection session, SubscriptionOptions.Builder options)
@@ -94,15 +112,7 @@ class BackupIT {
                 backUp(cluster);
                 ClusterTestBase.publish(alice, "orders", "too late");
             }
-            assertThat(run(new BackupCommand(), "drop", backups.toString(), "--keep", "1"))
-                    .as("it is not confirmed")
-                    .isEqualTo(1);
-            assertThat(out.toString()).containsPattern("This deletes \\d+ of \\d+ backups, up to");
-            assertThat(run(new BackupCommand(), "verify", backups.toString()))
-                    .as(out.toString())
-                    .isZero();
-            assertThat(out.toString())
-                    .contains("backups are as they were written", "comparing checksums (", "reading all messages", "4 messages in 1 channel");
+            verifyAfterAnUnconfirmedDrop();
             assertThat(run(new RestoreCommand(), backups.toString(), "-c", configOf(first)))
                     .as("there is data")
                     .isEqualTo(1);

@@ -108,6 +108,11 @@ public final class FilledNode implements NodeView {
     }
 
     @Override
+    public Instant lastBackup() {
+        return Instant.EPOCH;
+    }
+
+    @Override
     public long raftLogBytes() {
         return 4_096;
     }

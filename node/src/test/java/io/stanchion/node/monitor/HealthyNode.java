@@ -132,6 +132,11 @@ class HealthyNode implements NodeView {
     }
 
     @Override
+    public Instant lastBackup() {
+        return Instant.EPOCH;
+    }
+
+    @Override
     public long raftLogBytes() {
         return 0;
     }
