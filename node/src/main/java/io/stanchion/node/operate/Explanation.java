@@ -17,7 +17,10 @@ final class Explanation {
     /** A message that was delivered this often is probably one that the client cannot process. */
     private static final int REDELIVERIES_MANY = 3;
 
-    /** Without an ack for this time, a consumer counts as stuck. */
+    /** A client that fails on single messages holds at most this many redelivered ones. */
+    private static final int FAILING_MESSAGES_MAX = 3;
+
+    /** After this time without an ack, the explanation mentions it. */
     private static final long STUCK_MILLIS = 1_000;
 
     /** After this time it is worth the attention of an operator. Some jobs take seconds. */
@@ -87,8 +90,11 @@ final class Explanation {
         if (consumer.getLag() == 0) {
             explainCaughtUp();
         } else {
-            say("%s is %s behind; the oldest of them is %s old."
-                    .formatted(title(), count(consumer.getLag(), "message"), duration(consumer.getLagMillis())));
+            say("%s is %s behind%s."
+                    .formatted(
+                            title(),
+                            count(consumer.getLag(), "message"),
+                            consumer.getLagMillis() == 0 ? "" : "; the oldest of them is " + lagAge() + " old"));
         }
         consumer.getMembersList().forEach(this::explain);
         if (consumer.getLag() > 0) {
@@ -106,10 +112,24 @@ final class Explanation {
         boolean isHeard = consumer.getMembersList().stream()
                 .anyMatch(member -> !member.getStarted() || !member.getNode().isEmpty());
         boolean fails = consumer.getMembersList().stream()
-                .anyMatch(member -> member.getWorstRedeliveries() >= REDELIVERIES_MANY);
+                .anyMatch(member -> member.getWorstRedeliveries() >= REDELIVERIES_MANY && !isOverloaded(member));
         return isHeard && !fails && consumer.getUnacknowledgedMillis() < STUCK_LONG_MILLIS
                 ? Progress.BEHIND
                 : Progress.STUCK;
+    }
+
+    /** Whether a member has acknowledged a message recently. */
+    private static boolean makesProgress(MemberInfo member) {
+        return member.getAcknowledged() > 0 && member.getUnacknowledgedMillis() < STUCK_LONG_MILLIS;
+    }
+
+    /** Whether a member makes progress, but too slowly for its window: many messages wait in the client until their ack wait has passed. */
+    private static boolean isOverloaded(MemberInfo member) {
+        return makesProgress(member) && member.getRedelivered() > FAILING_MESSAGES_MAX;
+    }
+
+    private String lagAge() {
+        return duration(consumer.getLagMillis());
     }
 
     private void say(String sentence) {
@@ -130,8 +150,11 @@ final class Explanation {
         String name = Words.nameOf(consumer);
         say("%s is offline: no client uses it, so it gets nothing.".formatted(title()));
         if (consumer.getLag() > 0) {
-            say("%s wait for it, the oldest for %s."
-                    .formatted(count(consumer.getLag(), "message"), duration(consumer.getLagMillis())));
+            say("%s %s for it%s."
+                    .formatted(
+                            count(consumer.getLag(), "message"),
+                            consumer.getLag() == 1 ? "waits" : "wait",
+                            consumer.getLagMillis() == 0 ? "" : ", the oldest for " + lagAge()));
         }
         if (consumer.getQueueGroup().isEmpty()) {
             say("It continues when client %s subscribes to %s with durable name %s again."
@@ -177,7 +200,11 @@ final class Explanation {
             say("%s does not read its connection fast enough, so messages queue up at node %s."
                     .formatted(client, member.getNode()));
         }
-        if (member.getUnacknowledged() > 0) {
+        if (member.getUnacknowledged() > 0
+                && makesProgress(member)
+                && !member.getNode().isEmpty()) {
+            explainProgress(member);
+        } else if (member.getUnacknowledged() > 0) {
             explainPending(member);
         }
     }
@@ -195,16 +222,49 @@ final class Explanation {
         }
     }
 
+    private void explainProgress(MemberInfo member) {
+        say("%s holds %d of %d messages and is making progress: it has acknowledged %s since %s."
+                .formatted(
+                        member.getClientId(),
+                        member.getUnacknowledged(),
+                        member.getMaxInFlight(),
+                        count(member.getAcknowledged(), "message"),
+                        member.getKnownFromStart() ? "it subscribed" : "the present leader took over"));
+        if (member.getUnacknowledged() >= member.getMaxInFlight()) {
+            say("Each ack releases the next message, so the client sets the pace. If the lag grows, make the client"
+                    + " faster, or share the work in a queue group.");
+        }
+        if (isOverloaded(member)) {
+            say(
+                    ("%d messages were redelivered, up to %d times. If they wait in the client for longer than its ack wait,"
+                                    + " lower its max in flight or raise the ack wait. Otherwise the client fails on them.")
+                            .formatted(member.getRedelivered(), member.getWorstRedeliveries()));
+        } else if (member.getWorstRedeliveries() >= REDELIVERIES_MANY) {
+            explainFailure(member);
+        }
+    }
+
+    private void explainFailure(MemberInfo member) {
+        say(("Message %d was redelivered %d times, so the client probably fails on it."
+                        + " Look at it with \"stanchion peek %s --from %d --count 1\".")
+                .formatted(
+                        member.getWorstSequence(),
+                        member.getWorstRedeliveries(),
+                        Words.argument(channel.getName()),
+                        member.getWorstSequence()));
+    }
+
     private void explainPending(MemberInfo member) {
         boolean isFull = member.getUnacknowledged() >= member.getMaxInFlight();
         boolean isStuck = member.getUnacknowledgedMillis() >= STUCK_MILLIS;
+        String consequence = isStuck ? ", so it gets nothing new" : ", and gets the next one when it acknowledges one";
         say("%s holds %d of %d messages%s%s."
                 .formatted(
                         member.getClientId(),
                         member.getUnacknowledged(),
                         member.getMaxInFlight(),
                         isStuck ? " and has acknowledged none for " + duration(member.getUnacknowledgedMillis()) : "",
-                        isFull ? ", so it gets nothing new" : ""));
+                        isFull ? consequence : ""));
         if (isStuck && member.getAcknowledged() == 0) {
             say(
                     member.getKnownFromStart()
@@ -216,13 +276,7 @@ final class Explanation {
         }
         boolean neverAcks = member.getAcknowledged() == 0 && member.getUnacknowledged() > 1;
         if (member.getWorstRedeliveries() >= REDELIVERIES_MANY && !neverAcks) {
-            say(("Message %d was redelivered %d times, so the client probably fails on it."
-                            + " Look at it with \"stanchion peek %s --from %d --count 1\".")
-                    .formatted(
-                            member.getWorstSequence(),
-                            member.getWorstRedeliveries(),
-                            Words.argument(channel.getName()),
-                            member.getWorstSequence()));
+            explainFailure(member);
         } else if (isStuck && isFull) {
             if (member.getWorstRedeliveries() > 0) {
                 say("%s redelivered already, up to %d times."

@@ -1,7 +1,9 @@
 package io.stanchion.node.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.nats.streaming.StreamingConnection;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import java.io.IOException;
@@ -44,5 +46,26 @@ class BrowserIT extends ClusterTestBase {
         assertThat(dump(cluster().awaitFollower().url("/ui#/consumers")))
                 .contains("all is well", "&lt;img src=x onerror")
                 .doesNotContain("<img", "taken</title>");
+    }
+
+    @Test
+    void shouldNotSayThatAllIsWellWhileMessagesWaitForAnOfflineDurable() throws Exception {
+        TestNode leader = cluster().awaitLeader();
+        StreamingConnection session = open("absent", Through.LEADER);
+        session.subscribe(
+                        "waiting",
+                        message -> {},
+                        options().durableName("archive").build())
+                .close();
+        try {
+            publish(session, "waiting", "1", "2", "3");
+            await().until(() -> Shell.run(leader, "explain", "waiting").out().contains("3 messages"));
+
+            assertThat(dump(leader.url("/ui")))
+                    .contains("1 offline durable 3 messages behind", "3 messages wait for it")
+                    .doesNotContain("all is well");
+        } finally {
+            Shell.run(leader, "delete-channel", "waiting", "--yes");
+        }
     }
 }

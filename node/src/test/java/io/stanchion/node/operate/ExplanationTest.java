@@ -6,7 +6,10 @@ import io.stanchion.proto.operate.ChannelInfo;
 import io.stanchion.proto.operate.ConsumerInfo;
 import io.stanchion.proto.operate.GivenUpInfo;
 import io.stanchion.proto.operate.MemberInfo;
+import io.stanchion.proto.operate.Progress;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each reason for which a consumer gets nothing, and the sentences that tell it from the others. */
 class ExplanationTest {
@@ -56,6 +59,41 @@ class ExplanationTest {
                         + " nothing new. It has acknowledged nothing since it subscribed. The next redelivery"
                         + " is in 3 s. Check that the client acknowledges each message, and that the work for"
                         + " one message takes less than its ack wait.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {300, 5_000})
+    void shouldSayThatASlowClientWithAFullWindowMakesProgress(long quietMillis) {
+        assertThat(explain(behind(84).addMembers(stuck("w").setAcknowledged(90).setUnacknowledgedMillis(quietMillis))))
+                .contains("w holds 16 of 16 messages and is making progress: it has acknowledged 90 messages")
+                .doesNotContain("nothing new", "acknowledged none", "Check that");
+    }
+
+    @Test
+    void shouldNotCallASlowClientStuckWhoseMessagesOutlastTheAckWait() {
+        ConsumerInfo.Builder consumer = behind(84)
+                .addMembers(stuck("w")
+                        .setAcknowledged(90)
+                        .setUnacknowledgedMillis(300)
+                        .setRedelivered(12)
+                        .setWorstRedeliveries(5));
+
+        assertThat(Explanation.progressOf(consumer)).isEqualTo(Progress.BEHIND);
+        assertThat(explain(consumer)).contains("lower its max in flight").doesNotContain("probably fails");
+    }
+
+    @Test
+    void shouldSayThatAClientHasStoppedAcknowledging() {
+        assertThat(explain(behind(84).addMembers(stuck("w").setAcknowledged(90))))
+                .contains("has acknowledged none for 41 s, so it gets nothing new");
+    }
+
+    @Test
+    void shouldLeaveOutAnAgeThatIsUnknown() {
+        assertThat(explain(behind(84)
+                        .setLagMillis(0)
+                        .addMembers(MemberInfo.newBuilder().setClientId("w"))))
+                .contains("84 messages wait for it.");
     }
 
     @Test

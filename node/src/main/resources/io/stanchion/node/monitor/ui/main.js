@@ -10,8 +10,11 @@ import {consumerName, count, counted, duration, name, rate, size} from './text.j
 
 const PAUSE_MILLIS = 2_000;
 
-/** More stuck consumers are only counted. */
-const STUCK_SHOWN = 3;
+/** More consumers that need attention are only counted. */
+const ATTENTION_SHOWN = 3;
+
+/** A consumer that makes progress needs attention if its oldest unacknowledged message has this age. */
+const FAR_BEHIND_MILLIS = 60_000;
 
 const byId = id => document.getElementById(id);
 const facts = {nodes: [], leader: '', channels: [], consumers: [], clients: [], leftOut: 0};
@@ -58,7 +61,7 @@ const LISTS = {
   }
 };
 
-/** The greatest lag among the consumers of each channel that have a client. */
+/** The greatest lag among the consumers of each channel, offline durables included. */
 let lags = new Map();
 
 function age(millis) {
@@ -158,17 +161,24 @@ function showNodes() {
   });
 }
 
+function byLag(one, other) {
+  return other.lag - one.lag;
+}
+
 function showAttention() {
   const stuck = facts.consumers.filter(consumer => consumer.progress === 'stuck');
+  const offline = facts.consumers.filter(consumer => consumer.progress === 'offline' && consumer.lag > 0).sort(byLag);
+  const slow = facts.consumers.filter(consumer => consumer.progress === 'behind' && consumer.lag_millis >= FAR_BEHIND_MILLIS).sort(byLag);
+  const listed = [...stuck, ...offline, ...slow];
   const sick = facts.nodes.filter(node => !node.reached || !node.ready || node.state).length;
   const section = byId('attention');
   if (!section.firstChild) {
-    section.append(h('h2', {}, 'Stuck consumers'), h('div', {class: 'cards'}), h('p', {class: 'rest'}));
+    section.append(h('h2', {}, 'Consumers that need attention'), h('div', {class: 'cards'}), h('p', {class: 'rest'}));
   }
-  section.hidden = stuck.length === 0 || view !== null;
-  reconcile(section.children[1], stuck.slice(0, STUCK_SHOWN), consumer => consumer.key, () => consumerCard(true),
+  section.hidden = listed.length === 0 || view !== null;
+  reconcile(section.children[1], listed.slice(0, ATTENTION_SHOWN), consumer => consumer.key, () => consumerCard(true),
       (card, consumer) => card.show(consumer));
-  setText(section.children[2], stuck.length > STUCK_SHOWN ? `and ${stuck.length - STUCK_SHOWN} more; sort the consumers by state to see them` : '');
+  setText(section.children[2], listed.length > ATTENTION_SHOWN ? `and ${listed.length - ATTENTION_SHOWN} more; sort the consumers by state or lag to see them` : '');
 
   const troubles = [
     ...isAnswered ? [] : ['no answer'],
@@ -176,9 +186,14 @@ function showAttention() {
     ...sick > 0 ? [`${counted(sick, 'node')} in trouble`] : [],
     ...stuck.length > 0 ? [`${counted(stuck.length, 'consumer')} stuck`] : []
   ];
-  setText(byId('verdict'), troubles.join(', ') || 'all is well');
-  setClass(byId('verdict'), troubles.length > 0 ? 'bad' : 'good');
-  document.title = `${troubles.length > 0 ? `(${troubles.join(', ')}) ` : ''}${byId('cluster').textContent} \u00b7 Stanchion`;
+  const warnings = [
+    ...offline.length > 0 ? [`${counted(offline.length, 'offline durable')} ${offline.length > 1 ? 'up to ' : ''}${counted(offline[0].lag, 'message')} behind`] : [],
+    ...slow.length > 0 ? [`${counted(slow.length, 'consumer')} far behind`] : []
+  ];
+  const verdict = [...troubles, ...warnings].join(', ');
+  setText(byId('verdict'), verdict || 'all is well');
+  setClass(byId('verdict'), troubles.length > 0 ? 'bad' : verdict ? 'warm' : 'good');
+  document.title = `${verdict ? `(${verdict}) ` : ''}${byId('cluster').textContent} \u00b7 Stanchion`;
 }
 
 // Questions to the node
@@ -195,7 +210,7 @@ async function look() {
   facts.consumers = addKeys(consumers.value?.consumers ?? facts.consumers);
   facts.clients = clients.value?.clients ?? facts.clients;
   lags = new Map();
-  facts.consumers.filter(consumer => consumer.progress !== 'offline').forEach(consumer => lags.set(consumer.channel, Math.max(lags.get(consumer.channel) ?? 0, consumer.lag)));
+  facts.consumers.forEach(consumer => lags.set(consumer.channel, Math.max(lags.get(consumer.channel) ?? 0, consumer.lag)));
   note(facts.nodes, facts.channels);
   const refused = [channels, consumers, clients].find(answer => answer.status === 'rejected');
   if (refused) {
