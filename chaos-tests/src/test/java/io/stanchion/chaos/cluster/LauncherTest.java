@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +79,16 @@ class LauncherTest {
     void shouldRefuseASettingThatCannotWork(String variable, String value, String remedy) throws Exception {
         limit("max", "1073741824");
         assertThat(launch(1, Map.of(variable, value))).contains(variable, remedy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LC_ALL, C", "LC_CTYPE, POSIX", "LANG, xx_XX.UTF-8", "LC_TIME, xx_XX.UTF-8"})
+    void shouldGiveTheJvmAnInstalledUtf8Locale(String variable, String value) throws Exception {
+        program("java", "echo \"charmap=$(locale charmap 2>&1)\"");
+        Map<String, String> locale = new HashMap<>(Map.of("LC_ALL", "", "LC_CTYPE", "", "LANG", "C.UTF-8"));
+        locale.put(variable, value);
+
+        assertThat(launch(0, locale)).contains("charmap=UTF-8");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.ServerInfo;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -142,11 +143,32 @@ public final class OldStore {
 
     /** The names of all channels, sorted. */
     List<String> channels() throws IOException {
+        List<String> names = new ArrayList<>();
         try (Stream<Path> folders = Files.list(root)) {
-            return folders.filter(OldStore::isChannel)
-                    .map(folder -> String.valueOf(folder.getFileName()))
-                    .sorted()
-                    .toList();
+            for (Path folder : folders.filter(OldStore::isChannel).toList()) {
+                names.add(channelIn(folder));
+            }
+        }
+        return names.stream().sorted().toList();
+    }
+
+    /** Java decodes file names in the encoding of the locale. A name that does not survive this would become another channel. */
+    private static String channelIn(Path folder) throws IOException {
+        String name = String.valueOf(folder.getFileName());
+        if (!isNameOf(folder, name)) {
+            throw new IOException(
+                    "the name of the directory " + folder.toUri() + " cannot be decoded as "
+                            + System.getProperty("native.encoding")
+                            + "; set LANG to a UTF-8 locale that \"locale -a\" lists, or rename the directory if its name is not UTF-8");
+        }
+        return name;
+    }
+
+    private static boolean isNameOf(Path folder, String name) {
+        try {
+            return folder.resolveSibling(name).equals(folder);
+        } catch (InvalidPathException e) {
+            return false;
         }
     }
 

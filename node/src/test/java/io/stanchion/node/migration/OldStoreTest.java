@@ -13,12 +13,15 @@ import io.stanchion.proto.filestore.SubStateUpdate;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.SequenceRanges;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -333,5 +336,17 @@ class OldStoreTest {
     @Test
     void shouldSayWhatIsWrongWithAnotherDirectory() {
         assertThatThrownBy(() -> OldStore.open(root)).hasMessageContaining("it has no file server.dat");
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs file names that are not UTF-8")
+    void shouldNameAChannelDirectoryThatItCannotDecode() throws IOException {
+        Files.copy(Path.of("src/test/resources/old-stores/plain/server.dat"), root.resolve("server.dat"));
+        Path folder = Files.createDirectory(Path.of(URI.create(root.toUri() + "orders%FF")));
+        Files.createFile(folder.resolve("subs.dat"));
+
+        assertThatThrownBy(() -> OldStore.open(root).channels())
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("orders%FF", "set LANG to a UTF-8 locale");
     }
 }
