@@ -1,6 +1,7 @@
 package io.stanchion.gateway.net;
 
 import io.stanchion.gateway.core.Accounts;
+import io.stanchion.gateway.security.Authorities;
 import io.stanchion.gateway.security.ServerTls;
 import io.stanchion.gateway.security.TlsSettings;
 import java.io.BufferedReader;
@@ -9,6 +10,8 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class WarmUp {
     private static final Logger log = LoggerFactory.getLogger(WarmUp.class);
     private static final int TIMEOUT_MILLIS = 5_000;
+    private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
     private static final String CONVERSATION = """
             CONNECT {"verbose":false,"pedantic":false,"protocol":1,"headers":true,"no_responders":true,"name":"","lang":"","version":""}
             PING
@@ -89,19 +93,40 @@ public final class WarmUp {
         }
     }
 
-    /** Client and server show each other the same certificate, and trust no other one. */
-    private static TlsSettings withItself(TlsSettings tls) {
+    /**
+     * Client and server show each other the same certificate, and trust no other one. A side that would refuse the certificate does not ask
+     * for it, because the server would log the failed handshake as the mistake of a client.
+     */
+    private static TlsSettings withItself(TlsSettings tls) throws IOException {
         TlsSettings.Files own = tls.certificates().get(0);
+        Authorities trust = Authorities.read("tls.cert_file", own.certificate());
+        X509Certificate[] chain = trust.getAcceptedIssuers();
+        try {
+            trust.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+        } catch (CertificateException e) {
+            log.debug("warm-up without TLS", e);
+            return TlsSettings.OFF;
+        }
         return new TlsSettings(
                 List.of(own),
                 own.certificate(),
-                tls.clientCertificate(),
+                acceptsClient(trust, chain) ? tls.clientCertificate() : TlsSettings.ClientCertificate.NONE,
                 tls.minVersion(),
                 tls.cipherSuites(),
                 Set.of(),
                 TIMEOUT_MILLIS,
                 TlsSettings.ALWAYS,
                 false);
+    }
+
+    /** The extended key usage of many certificates is for servers only. */
+    private static boolean acceptsClient(Authorities trust, X509Certificate[] chain) {
+        try {
+            trust.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
+            return true;
+        } catch (CertificateException e) {
+            return false;
+        }
     }
 
     private static List<String> talk(Socket connected) throws IOException {

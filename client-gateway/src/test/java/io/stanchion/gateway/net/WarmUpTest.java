@@ -2,13 +2,19 @@ package io.stanchion.gateway.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.gateway.security.IssuedKey;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.TlsSettings;
 import io.stanchion.gateway.security.TlsSettings.ClientCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +43,40 @@ class WarmUpTest {
                 false);
 
         assertComplete(WarmUp.talk(tls));
+    }
+
+    @Test
+    void shouldGetEveryKindOfAnswerWithACertificateForServersOnly(@TempDir Path folder) throws Exception {
+        Instant end = Instant.now().plus(Duration.ofDays(1));
+        Extension usage = Extension.create(
+                Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
+        IssuedKey authority = IssuedKey.selfSigned("CN=authority", end);
+        String file = authority.issue("CN=server", end, usage).write(folder.resolve("server.pem"), authority);
+
+        List<String> said = WarmUp.talk(verifying(file));
+
+        assertComplete(said);
+        assertThat(said.get(0)).contains("\"tls_required\":true");
+    }
+
+    @Test
+    void shouldGetEveryKindOfAnswerWithAnExpiredCertificate(@TempDir Path folder) throws Exception {
+        IssuedKey expired = IssuedKey.selfSigned("CN=server", Instant.now().minus(Duration.ofDays(1)));
+
+        assertComplete(WarmUp.talk(verifying(expired.write(folder.resolve("server.pem")))));
+    }
+
+    private static TlsSettings verifying(String file) {
+        return new TlsSettings(
+                List.of(new TlsSettings.Files(file, file)),
+                "",
+                ClientCertificate.REQUIRED,
+                "TLSv1.2",
+                List.of(),
+                Set.of(),
+                2_000,
+                0,
+                false);
     }
 
     private static void assertComplete(List<String> said) {
