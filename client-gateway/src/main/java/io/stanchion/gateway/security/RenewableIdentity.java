@@ -5,6 +5,7 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -40,6 +41,11 @@ public final class RenewableIdentity {
     /** The certificate that is shown now. */
     public X509Certificate certificate() {
         return current.certificate();
+    }
+
+    /** See {@link TlsIdentity#end}. */
+    public Instant end() {
+        return current.end();
     }
 
     public X509ExtendedKeyManager keyManager() {

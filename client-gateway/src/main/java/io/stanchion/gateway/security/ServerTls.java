@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -33,6 +34,7 @@ public final class ServerTls {
     private final SSLContext context;
     private final SSLParameters parameters;
     private final X509Certificate certificate;
+    private final Instant end;
 
     /** Null for the authorities that Java trusts. */
     private final @Nullable Authorities authorities;
@@ -41,13 +43,20 @@ public final class ServerTls {
             TlsSettings settings,
             SSLContext context,
             SSLParameters parameters,
-            X509Certificate certificate,
+            List<CertifiedKey> own,
             @Nullable Authorities authorities) {
         this.authorities = authorities;
         this.settings = settings;
         this.context = context;
         this.parameters = parameters;
-        this.certificate = certificate;
+        this.certificate = own.stream()
+                .map(CertifiedKey::certificate)
+                .min(Comparator.comparing(X509Certificate::getNotAfter))
+                .orElseThrow();
+        this.end = own.stream()
+                .map(key -> ChainExpiry.of(key.chain(), List.of()))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /**
@@ -81,11 +90,7 @@ public final class ServerTls {
         if (!settings.curves().isEmpty()) {
             parameters.setAlgorithmConstraints(groups(settings, own));
         }
-        X509Certificate first = own.stream()
-                .map(CertifiedKey::certificate)
-                .min(Comparator.comparing(X509Certificate::getNotAfter))
-                .orElseThrow();
-        return new ServerTls(settings, context, parameters, first, authorities);
+        return new ServerTls(settings, context, parameters, own, authorities);
     }
 
     /** As in nats-server, the setting is for TLS 1.2 only, and its default has only suites with ECDHE. */
@@ -125,6 +130,11 @@ public final class ServerTls {
     /** The own certificate that ends first. */
     public X509Certificate certificate() {
         return certificate;
+    }
+
+    /** When the first own certificate expires, or an issuer in its file. */
+    public Instant end() {
+        return end;
     }
 
     /** For one connection, as the server. */

@@ -3,6 +3,7 @@ package io.stanchion.gateway.security;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
@@ -13,6 +14,7 @@ import javax.net.ssl.X509TrustManager;
  */
 public final class TlsIdentity {
     private final X509Certificate certificate;
+    private final Instant end;
     private final X509ExtendedKeyManager keys;
     private final X509TrustManager trust;
 
@@ -29,6 +31,7 @@ public final class TlsIdentity {
 
     TlsIdentity(CertifiedKey own, X509TrustManager trust) {
         this.certificate = own.certificate();
+        this.end = ChainExpiry.of(own.chain(), List.of(trust.getAcceptedIssuers()));
         this.keys = new CertificateSelector(List.of(own));
         this.trust = trust;
     }
@@ -63,6 +66,11 @@ public final class TlsIdentity {
     /** The certificate that this side shows. */
     public X509Certificate certificate() {
         return certificate;
+    }
+
+    /** When the certificate expires, or an intermediate certificate or the authority that it depends on. */
+    public Instant end() {
+        return end;
     }
 
     X509ExtendedKeyManager keys() {

@@ -176,7 +176,7 @@ public final class ClusterLinks implements Membership.Peers, GroupWatch.Contacts
         if (tls.isOn() && next.isPresent() && tls.renew(next.get())) {
             log.info(
                     "new certificate for the other nodes, valid until {}",
-                    next.get().certificate().getNotAfter().toInstant());
+                    next.get().end());
         }
     }
 

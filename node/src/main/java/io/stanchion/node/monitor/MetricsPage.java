@@ -237,7 +237,7 @@ final class MetricsPage {
         text.add(
                 "stanchion_certificate_expiry_timestamp_seconds",
                 GAUGE,
-                "When a certificate of this node expires, Unix time",
+                "When a certificate of this node or one of its issuers expires, Unix time",
                 certificateEnds(),
                 Instant::getEpochSecond);
         boolean isOn = facts.metricsMax() > 0 && node.outdatedReason().isEmpty();
@@ -256,8 +256,7 @@ final class MetricsPage {
         List<Labelled<Instant>> ends = new ArrayList<>();
         ServerTls tls = node.tls();
         if (tls != null) {
-            Instant end = tls.certificate().getNotAfter().toInstant();
-            ends.add(new Labelled<>(MetricsText.labels("shown_to", "clients"), end));
+            ends.add(new Labelled<>(MetricsText.labels("shown_to", "clients"), tls.end()));
         }
         Instant peerEnd = node.peerCertificateEnd();
         if (peerEnd != null) {

@@ -95,23 +95,23 @@ public final class PeerTls {
         return !before.equals(next.certificate());
     }
 
-    /** Logs a warning if the certificate of this node expires soon: then no other node would connect to it any more. */
+    /** Logs a warning if the certificate of this node or an issuer expires soon: then no other node would connect to it any more. */
     public void warnOfExpiry(Instant now) {
         if (identity == null) {
             return;
         }
-        Instant end = identity.certificate().getNotAfter().toInstant();
+        Instant end = identity.end();
         if (end.isBefore(now.plus(EXPIRY_NOTICE))) {
             log.warn(
-                    "the certificate of this node for the other nodes expires at {}; replace it, and reload this node",
+                    "the certificate of this node for the other nodes, or one of its issuers, expires at {};"
+                            + " replace it in cert_file or ca_file, and reload this node",
                     end);
         }
     }
 
-    /** When the certificate of this node expires; null if there is none, or it never does. */
+    /** When the certificate of this node or an issuer expires; null if there is none, or it never does. */
     public @Nullable Instant end() {
-        Instant end =
-                identity == null ? NO_END : identity.certificate().getNotAfter().toInstant();
+        Instant end = identity == null ? NO_END : identity.end();
         return end.isBefore(NO_END) ? end : null;
     }
 
