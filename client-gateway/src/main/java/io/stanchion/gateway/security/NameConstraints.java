@@ -2,6 +2,9 @@ package io.stanchion.gateway.security;
 
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -15,12 +18,11 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 final class NameConstraints {
     private NameConstraints() {}
 
-    /** Whether the authority, which must have name constraints, may sign all alternative names of the certificate. */
+    /** Whether the authority, which must have name constraints, may sign the subject and all alternative names of the certificate. */
     static boolean permit(X509Certificate authority, X509Certificate certificate) throws CertificateEncodingException {
         try {
             PKIXNameConstraintValidator validator = validatorOf(authority);
-            GeneralNames names = GeneralNames.fromExtensions(extensions(certificate), Extension.subjectAlternativeName);
-            for (GeneralName name : names == null ? new GeneralName[0] : names.getNames()) {
+            for (GeneralName name : namesOf(certificate)) {
                 validator.checkPermitted(name);
                 validator.checkExcluded(name);
             }
@@ -28,6 +30,21 @@ final class NameConstraints {
         } catch (NameConstraintValidatorException | IllegalArgumentException | IllegalStateException e) {
             return false; // the unchecked ones report a malformed extension
         }
+    }
+
+    /** Constraints do not apply to an empty subject. */
+    private static List<GeneralName> namesOf(X509Certificate certificate) throws CertificateEncodingException {
+        List<GeneralName> names = new ArrayList<>();
+        X500Name subject = new JcaX509CertificateHolder(certificate).getSubject();
+        if (subject.getRDNs().length > 0) {
+            names.add(new GeneralName(subject));
+        }
+        GeneralNames alternative =
+                GeneralNames.fromExtensions(extensions(certificate), Extension.subjectAlternativeName);
+        if (alternative != null) {
+            names.addAll(List.of(alternative.getNames()));
+        }
+        return names;
     }
 
     private static PKIXNameConstraintValidator validatorOf(X509Certificate authority)
