@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.core.Account;
 import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.security.Reason;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.websocket.Visitor;
 import io.stanchion.gateway.wire.ConnectOptions;
@@ -239,7 +240,10 @@ public final class Connection {
         try {
             login.acceptCertificate(session);
         } catch (CertificateException e) {
-            fail("TLS handshake error: " + e.getMessage(), CloseReason.TLS_HANDSHAKE_FAILURE);
+            fail(
+                    "TLS handshake error: " + Reason.ofHandshake(e),
+                    "TLS handshake error: the certificate is not accepted",
+                    CloseReason.TLS_HANDSHAKE_FAILURE);
         }
     }
 

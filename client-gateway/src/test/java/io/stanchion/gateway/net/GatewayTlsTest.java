@@ -20,6 +20,7 @@ import io.stanchion.gateway.security.TlsSettings;
 import io.stanchion.gateway.security.TlsSettings.ClientCertificate;
 import io.stanchion.gateway.security.User;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Appender;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -175,6 +180,35 @@ class GatewayTlsTest {
     }
 
     @Test
+    void shouldTellOnlyTheLogWhyACertificateIsRefusedAfterTheHandshake() throws Exception {
+        TlsSettings pinned = new TlsSettings(
+                List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())),
+                client.certificateFile(),
+                ClientCertificate.REQUIRED,
+                "TLSv1.2",
+                List.of(),
+                Set.of("the sum of another key"),
+                TIMEOUT_MILLIS,
+                0,
+                false);
+        start(pinned, Logins.OPEN);
+        StringWriter logged = new StringWriter();
+        Appender appender = WriterAppender.createAppender(null, null, logged, "refusals", false, true);
+        Logger root = (Logger) LogManager.getRootLogger();
+        appender.start();
+        root.addAppender(appender);
+
+        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            assertThat(readToEnd(secure(plain, client)))
+                    .isEqualTo("-ERR 'TLS handshake error: the certificate is not accepted'\r\n");
+        } finally {
+            root.removeAppender(appender);
+            appender.stop();
+        }
+        assertThat(logged.toString()).contains("TLS handshake error: the certificate is not among tls.pinned_certs");
+    }
+
+    @Test
     void shouldKnowAUserByTheCertificate() throws Exception {
         User shop = new User("shop.example", null, null, Permissions.ALL, Set.of());
         start(settings(ClientCertificate.IS_LOGIN, 0, false), new Logins(List.of(shop), "", TIMEOUT_MILLIS));
@@ -216,13 +250,17 @@ class GatewayTlsTest {
 
     /** Starts TLS with these keys, and sends CONNECT and PING. */
     private Socket connect(Socket plain, TestKeys keys) throws Exception {
+        Socket secured = secure(plain, keys);
+        secured.getOutputStream().write("CONNECT {\"verbose\":false}\r\nPING\r\n".getBytes(StandardCharsets.US_ASCII));
+        return secured;
+    }
+
+    private Socket secure(Socket plain, TestKeys keys) throws Exception {
         plain.setSoTimeout(TIMEOUT_MILLIS);
         while (plain.getInputStream().read() != '\n') {
             // INFO
         }
-        Socket secured = keys.serverFor(own).getSocketFactory().createSocket(plain, "localhost", server.port(), false);
-        secured.getOutputStream().write("CONNECT {\"verbose\":false}\r\nPING\r\n".getBytes(StandardCharsets.US_ASCII));
-        return secured;
+        return keys.serverFor(own).getSocketFactory().createSocket(plain, "localhost", server.port(), false);
     }
 
     /** Skips the server's PING, which comes two seconds after CONNECT. */
