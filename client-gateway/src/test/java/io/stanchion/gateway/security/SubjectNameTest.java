@@ -21,6 +21,9 @@ class SubjectNameTest {
             CN=app,OU=b,OU=a                      | CN=app,OU=a+OU=b                      | true
             EMAILADDRESS=a@x.test,CN=app,O=Shop   | CN=app,O=Shop                         | true
             EMAILADDRESS=a@x.test,CN=app,O=Shop   | O=Shop,CN=app                         | false
+            EMAILADDRESS=a@x.test,CN=app          | emailAddress=a@x.test,CN=app          | false
+            UID=7,CN=app                          | UID=7,CN=app                          | false
+            UID=7,CN=app                          | CN=app                                | true
             UID=7,CN=app,DC=shop,DC=test          | CN=app,DC=test,DC=shop                | true
             CN=app\\,O\\=Shop                     | CN=app,O=Shop                         | false
             UID=7,CN=app\\,O\\=Shop               | CN=app,O=Shop                         | false
