@@ -9,15 +9,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a block {@code permissions} (protocol specification 6.2). */
 final class PermissionsReader {
     private static final int ANSWERS_MAX = 1;
     private static final Duration ANSWER_TIME = Duration.ofMinutes(2);
-    private static final Set<String> ALLOWING_KEYS =
-            Set.of("allow", "publish", "pub", "import", "subscribe", "sub", "export");
+    private static final String PUBLISH_KEYS = "publish pub import";
+    private static final String SUBSCRIBE_KEYS = "subscribe sub export";
+    private static final String ALLOWING_KEYS = "allow " + PUBLISH_KEYS + " " + SUBSCRIBE_KEYS;
+    private static final String ANSWER_KEYS = "allow_responses allow_response publish_allow_responses";
 
     private final List<Fault> faults;
 
@@ -28,10 +29,14 @@ final class PermissionsReader {
     /** Warns of each empty list of allowed subjects in a block with users, because its author may believe that it allows nothing. */
     static void warnOfEmptyLists(String key, ConfigValue value, Problems problems) {
         if (value instanceof Block block) {
-            block.map().entries().forEach(entry -> warnOfEmptyLists(entry.key(), entry.value(), problems));
+            // With allow_responses, an empty list for publishing does allow nothing but answers.
+            boolean mayAnswer = isOn(new BlockReader(block, new ArrayList<>()).take(ANSWER_KEYS));
+            block.map().entries().stream()
+                    .filter(entry -> !(mayAnswer && isAmong(PUBLISH_KEYS, entry.key())))
+                    .forEach(entry -> warnOfEmptyLists(entry.key(), entry.value(), problems));
         } else if (value instanceof Listing list) {
             list.elements().forEach(element -> warnOfEmptyLists("", element, problems));
-            if (list.elements().isEmpty() && ALLOWING_KEYS.contains(key.toLowerCase(Locale.ROOT))) {
+            if (list.elements().isEmpty() && isAmong(ALLOWING_KEYS, key)) {
                 problems.warn(
                         value.place(),
                         key
@@ -40,13 +45,21 @@ final class PermissionsReader {
         }
     }
 
+    private static boolean isAmong(String keys, String key) {
+        return List.of(keys.split(" ", -1)).contains(key.toLowerCase(Locale.ROOT));
+    }
+
+    private static boolean isOn(@Nullable ConfigValue answers) {
+        return answers != null && (answers.text() == null || !Demand.isOff(answers));
+    }
+
     Permissions read(ConfigValue value) {
         BlockReader block = new BlockReader(value, faults);
-        SubjectRules publish = rules("publish", block.take("publish pub import"), false);
-        SubjectRules subscribe = rules("subscribe", block.take("subscribe sub export"), true);
-        ConfigValue answers = block.take("allow_responses allow_response publish_allow_responses");
+        SubjectRules publish = rules("publish", block.take(PUBLISH_KEYS), false);
+        SubjectRules subscribe = rules("subscribe", block.take(SUBSCRIBE_KEYS), true);
+        ConfigValue answers = block.take(ANSWER_KEYS);
         block.finish();
-        return answers == null || (answers.text() != null && Demand.isOff(answers))
+        return answers == null || !isOn(answers)
                 ? new Permissions(publish, subscribe, 0, 0)
                 : withAnswers(publish, subscribe, answers);
     }

@@ -72,6 +72,24 @@ class AuthorizationTest {
                 .anyMatch(warning -> warning.contains("an empty list restricts nothing"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"publish: [], allow_responses: true", "allow_responses { max: 2 }, pub { allow: [] }"})
+    void shouldNotWarnOfAnEmptyListThatAllowsOnlyAnswers(String rules) throws Exception {
+        String text = "authorization { users: [{ user: ann, password: pw, permissions { " + rules + " } }] }";
+
+        assertThat(login(text, "ann", "pw").permissions().publish().allow()).isEmpty();
+        assertThat(file.load(text).report().warnings()).noneMatch(warning -> warning.contains("an empty list"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"publish: [], allow_responses: false", "subscribe: [], allow_responses: true"})
+    void shouldWarnOfAnEmptyListThatAnswersDoNotAffect(String rules) throws Exception {
+        String text = "authorization { users: [{ user: ann, password: pw, permissions { " + rules + " } }] }";
+
+        assertThat(file.load(text).report().warnings())
+                .anyMatch(warning -> warning.contains("an empty list restricts nothing"));
+    }
+
     @Test
     void shouldTakeTheUserOfTheCommandLine() throws Exception {
         assertThat(login("", "ann", "pw", "-user", "ann", "-pass", "pw")).isNotNull();
