@@ -55,8 +55,8 @@ final class AuthorizationKind implements Kind<Authorization> {
             return User.withToken(token);
         }
         if (name == null && !listed.isEmpty()) {
-            return null; // as in nats-server, a password beside the list has no effect: it is often a variable named
-            // PASS
+            // As in nats-server, a password beside the list has no effect: it is often a variable named PASS.
+            return null;
         }
         if ((name == null) != (password == null)) {
             block.fault("user and password belong together; give both");
