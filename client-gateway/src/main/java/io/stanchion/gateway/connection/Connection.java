@@ -5,11 +5,13 @@ import io.netty.channel.Channel;
 import io.stanchion.gateway.core.Account;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.security.Reason;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.websocket.Visitor;
 import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
+import io.stanchion.gateway.wire.NatsWriter;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.math.BigDecimal;
 import java.security.cert.CertificateException;
@@ -302,9 +304,16 @@ public final class Connection {
     void onImportsChanged(Account account) {
         lane.tryExecute(() -> {
             if (!closed && rights.account().equals(account)) {
-                subscriptions.onImportsChanged();
+                subscriptions.onImportsChanged(this::logEndedSubscription);
             }
         });
+    }
+
+    private void logEndedSubscription(Subject pattern) {
+        login.logViolation(
+                SubscriptionTable.TOO_MANY,
+                "Subject " + NatsWriter.quoted(pattern.toString())
+                        + " was unsubscribed, because new imports exceed its share of the memory for subscriptions");
     }
 
     /** Any thread. */

@@ -10,39 +10,80 @@ import java.util.function.LongSupplier;
  * The memory for subscriptions: a quarter of the heap. Each node also knows the subscriptions of all other nodes, and cannot refuse them. So they count
  * here too, and a node refuses its own clients when the cluster as a whole has too many. Thread-safe.
  *
- * <p>The shares are dynamic thresholds: a connection may hold as much as remains free, a user twice as much, and an account four times as much. So
- * each of them always leaves memory for the others, however many connections it opens.
+ * <p>Large connections have dynamic thresholds: a connection may hold as much as remains free, a user twice as much, and an account four times as
+ * much. Small connections need only free memory. The last eighth is a reserve for small connections, with a fixed share for each user and account.
+ * The subscriptions of other nodes do not reduce the reserve, because this node cannot tell whose they are.
  */
 final class SubscriptionMemory {
     private static final int USER_FACTOR = 2;
     private static final int ACCOUNT_FACTOR = 4;
 
     private final long maxBytes;
+    private final long smallConnectionBytesMax;
+    private final long reserveBytes;
     private final LongSupplier peerBytes;
     private final Lock lock = new ReentrantLock();
 
     // Guarded by the lock
-    private final Map<String, Long> byAccount = new HashMap<>();
-    private final Map<Owner, Long> byUser = new HashMap<>();
-    private long takenBytes;
+    private final Usage taken = new Usage();
+    private final Usage takenFromReserve = new Usage();
 
-    /** Who pays for a subscription. The user is empty for clients without a login. */
-    record Owner(String account, String user) {
+    /**
+     * Who pays for a subscription.
+     *
+     * @param connection 0 for a user with a name. Without a name, each connection counts as a user.
+     */
+    record Owner(String account, String user, long connection) {
+        static Owner of(String account, String user, long connection) {
+            return new Owner(account, user, user.isEmpty() ? connection : 0);
+        }
+
         // Written out, because the generated methods of a record take 15 ms at their first call.
         @Override
         public boolean equals(Object other) {
-            return other instanceof Owner that && account.equals(that.account) && user.equals(that.user);
+            return other instanceof Owner that
+                    && account.equals(that.account)
+                    && user.equals(that.user)
+                    && connection == that.connection;
         }
 
         @Override
         public int hashCode() {
-            return 31 * account.hashCode() + user.hashCode();
+            return 31 * (31 * account.hashCode() + user.hashCode()) + Long.hashCode(connection);
+        }
+    }
+
+    /** Bytes in total, by account and by user. */
+    private static final class Usage {
+        private final Map<String, Long> byAccount = new HashMap<>();
+        private final Map<Owner, Long> byUser = new HashMap<>();
+        private long total;
+
+        long ofAccount(Owner owner) {
+            return byAccount.getOrDefault(owner.account, 0L);
+        }
+
+        long ofUser(Owner owner) {
+            return byUser.getOrDefault(owner, 0L);
+        }
+
+        void add(Owner owner, long bytes) {
+            total += bytes;
+            add(byUser, owner, bytes);
+            add(byAccount, owner.account, bytes);
+        }
+
+        private static <K> void add(Map<K, Long> sums, K key, long bytes) {
+            sums.merge(key, bytes, Long::sum);
+            sums.remove(key, 0L);
         }
     }
 
     /** @param peerBytes what the subscriptions of other nodes take on this one */
     SubscriptionMemory(long maxBytes, LongSupplier peerBytes) {
         this.maxBytes = maxBytes;
+        this.smallConnectionBytesMax = maxBytes / 1024;
+        this.reserveBytes = maxBytes / 8;
         this.peerBytes = peerBytes;
     }
 
@@ -58,12 +99,15 @@ final class SubscriptionMemory {
     boolean tryTake(Owner owner, long bytes, long connectionBytes) {
         lock.lock();
         try {
-            long free = maxBytes - peerBytes.getAsLong() - takenBytes - bytes;
-            boolean isEnough = connectionBytes + bytes <= free
-                    && byUser.getOrDefault(owner, 0L) + bytes <= USER_FACTOR * free
-                    && byAccount.getOrDefault(owner.account, 0L) + bytes <= ACCOUNT_FACTOR * free;
+            long free = maxBytes - peerBytes.getAsLong() - taken.total - bytes;
+            boolean isEnough = connectionBytes + bytes <= smallConnectionBytesMax
+                    ? free >= reserveBytes || tryTakeFromReserve(owner, bytes)
+                    : free >= reserveBytes
+                            && connectionBytes + bytes <= free
+                            && taken.ofUser(owner) + bytes <= USER_FACTOR * free
+                            && taken.ofAccount(owner) + bytes <= ACCOUNT_FACTOR * free;
             if (isEnough) {
-                add(owner, bytes);
+                taken.add(owner, bytes);
             }
             return isEnough;
         } finally {
@@ -71,31 +115,32 @@ final class SubscriptionMemory {
         }
     }
 
+    private boolean tryTakeFromReserve(Owner owner, long bytes) {
+        boolean isEnough = takenFromReserve.total + bytes <= reserveBytes
+                && takenFromReserve.ofAccount(owner) + bytes <= reserveBytes / 2
+                && takenFromReserve.ofUser(owner) + bytes <= reserveBytes / 8;
+        if (isEnough) {
+            takenFromReserve.add(owner, bytes);
+        }
+        return isEnough;
+    }
+
+    /** Refills the reserve first. */
     void release(Owner owner, long bytes) {
         lock.lock();
         try {
-            add(owner, -bytes);
+            taken.add(owner, -bytes);
+            takenFromReserve.add(owner, -Math.min(bytes, takenFromReserve.ofUser(owner)));
         } finally {
             lock.unlock();
         }
-    }
-
-    private void add(Owner owner, long bytes) {
-        takenBytes += bytes;
-        add(byUser, owner, bytes);
-        add(byAccount, owner.account, bytes);
-    }
-
-    private static <K> void add(Map<K, Long> sums, K key, long bytes) {
-        sums.merge(key, bytes, Long::sum);
-        sums.remove(key, 0L);
     }
 
     /** By the clients of this node. */
     long takenBytes() {
         lock.lock();
         try {
-            return takenBytes;
+            return taken.total;
         } finally {
             lock.unlock();
         }

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What one client has subscribed to, by its subscription IDs. Owned by the connection's event loop. */
@@ -30,7 +31,7 @@ final class SubscriptionTable {
     private final SubscriptionMemory memory;
 
     /** Changes only while nothing is taken. */
-    private SubscriptionMemory.Owner owner = new SubscriptionMemory.Owner("", "");
+    private SubscriptionMemory.Owner owner = SubscriptionMemory.Owner.of("", "", 0);
 
     private long takenBytes;
     private final Map<Subject, ClientSubscription> bySid = new LinkedHashMap<>();
@@ -128,7 +129,7 @@ final class SubscriptionTable {
      */
     boolean tryAdd(Subject pattern, @Nullable Subject group, Subject sid, String user) {
         if (bySid.isEmpty()) {
-            owner = new SubscriptionMemory.Owner(rights.account().name(), user);
+            owner = SubscriptionMemory.Owner.of(rights.account().name(), user, connection.id());
         }
         long bytes = memoryBytes(pattern, group, sid);
         if (!tryTake(bytes)) {
@@ -153,8 +154,12 @@ final class SubscriptionTable {
         return bytes;
     }
 
-    /** Called when the account imports other messages than before. Ends the subscriptions that would exceed the client's share of the memory now. */
-    void onImportsChanged() {
+    /**
+     * Called when the account imports other messages than before. Ends the subscriptions that would exceed the client's share of the memory now.
+     *
+     * @param onEnded told the subject of each of them
+     */
+    void onImportsChanged(Consumer<Subject> onEnded) {
         for (ClientSubscription subscription : List.copyOf(bySid.values())) {
             long bytes = memoryBytes(subscription.pattern(), subscription.queueGroup(), subscription.sid());
             long more = bytes - subscription.memoryBytes();
@@ -162,6 +167,7 @@ final class SubscriptionTable {
                 release(-more);
             } else if (!tryTake(more)) {
                 remove(subscription);
+                onEnded.accept(subscription.pattern());
                 writer.writeError(TOO_MANY);
                 continue;
             }

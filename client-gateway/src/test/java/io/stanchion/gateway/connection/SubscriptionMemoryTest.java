@@ -15,19 +15,29 @@ import io.stanchion.gateway.security.Logins;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.websocket.Visitor;
 import io.stanchion.gateway.wire.ServerInfo;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.LongFunction;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Appender;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionMemoryTest {
     private static final Import NEWS =
             new Import(Import.Kind.STREAM, "NEWS", SubjectMapping.of("news.*", "from.news.*"), Import.Answers.DEFAULT);
 
-    private static final Owner ANN = new Owner("SHOP", "ann");
-    private static final Owner BOB = new Owner("SHOP", "bob");
+    private static final Owner ANN = Owner.of("SHOP", "ann", 1);
+    private static final Owner BOB = Owner.of("SHOP", "bob", 2);
+
+    private static final int MAX = 30_720;
+    private static final int SMALL = MAX / 1024;
+    private static final int RESERVE = MAX / 8;
 
     private long peerBytes;
-    private final SubscriptionMemory memory = new SubscriptionMemory(3_000, () -> peerBytes);
+    private final SubscriptionMemory memory = new SubscriptionMemory(MAX, () -> peerBytes);
 
     /** Opens a connection that takes all it can get. */
     private long fillConnection(Owner owner) {
@@ -38,46 +48,108 @@ class SubscriptionMemoryTest {
         return taken;
     }
 
+    /** Opens small connections until one is refused. */
+    private long fillSmallConnections(LongFunction<Owner> owners) {
+        long count = 0;
+        while (memory.tryTake(owners.apply(count), SMALL, 0)) {
+            count++;
+        }
+        return count * SMALL;
+    }
+
     @Test
     void shouldLeaveMemoryForOtherConnectionsOfTheSameUser() {
-        assertThat(fillConnection(ANN)).isEqualTo(1_500);
-        assertThat(fillConnection(ANN)).isEqualTo(500);
+        assertThat(fillConnection(ANN)).isEqualTo(MAX / 2);
+        assertThat(fillConnection(ANN)).isEqualTo(MAX / 6);
+        assertThat(fillConnection(ANN)).isEqualTo(SMALL);
     }
 
     @Test
     void shouldLeaveMemoryForOtherUsersHoweverManyConnectionsOneOpens() {
-        for (int i = 0; i < 100; i++) {
-            fillConnection(ANN);
-        }
+        fillConnection(ANN);
+        fillSmallConnections(i -> Owner.of("SHOP", "ann", i));
 
-        assertThat(memory.takenBytes()).isEqualTo(2_000);
-        assertThat(fillConnection(BOB)).isEqualTo(400);
+        assertThat(memory.takenBytes()).isEqualTo(MAX - RESERVE + RESERVE / 8);
+        assertThat(fillSmallConnections(i -> BOB)).isEqualTo(RESERVE / 8);
     }
 
     @Test
     void shouldLeaveMemoryForOtherAccountsHoweverManyUsersOneHas() {
-        for (int i = 0; i < 100; i++) {
-            fillConnection(new Owner("SHOP", "user" + i));
+        for (int i = 0; i < 3; i++) {
+            fillConnection(Owner.of("SHOP", "user" + i, i));
         }
+        assertThat(memory.takenBytes()).isEqualTo(MAX * 4 / 5);
 
-        assertThat(memory.takenBytes()).isEqualTo(2_400);
-        assertThat(fillConnection(new Owner("NEWS", "user0"))).isEqualTo(300);
+        fillSmallConnections(i -> Owner.of("SHOP", "user" + i, i));
+        assertThat(fillSmallConnections(i -> Owner.of("NEWS", "user" + i, i))).isEqualTo(RESERVE / 2);
+    }
+
+    @Test
+    void shouldAdmitSmallConnectionsWithoutALoginBesideLargeOnes() {
+        fillConnection(Owner.of("", "", -1));
+        fillConnection(Owner.of("", "", -2));
+
+        fillSmallConnections(i -> Owner.of("", "", i));
+
+        assertThat(memory.takenBytes()).isEqualTo(MAX - RESERVE / 2);
     }
 
     @Test
     void shouldGiveAUserItsShareBackWhenItsSubscriptionsEnd() {
-        memory.release(ANN, fillConnection(ANN) + fillConnection(ANN));
+        memory.release(ANN, fillConnection(ANN) + fillSmallConnections(i -> ANN));
+        assertThat(fillConnection(ANN)).isEqualTo(MAX / 2);
 
-        assertThat(fillConnection(ANN)).isEqualTo(1_500);
+        peerBytes = MAX;
+        assertThat(fillSmallConnections(i -> ANN)).isEqualTo(RESERVE / 8);
     }
 
     @Test
     void shouldCountTheSubscriptionsOfOtherNodes() {
-        peerBytes = 2_000;
-        assertThat(fillConnection(ANN)).isEqualTo(500);
+        peerBytes = MAX * 2 / 3;
+        assertThat(fillConnection(ANN)).isEqualTo(MAX / 6);
+    }
 
-        peerBytes = 3_000;
-        assertThat(fillConnection(BOB)).isZero();
+    @Test
+    void shouldKeepTheReserveWhenAUserFillsItsShareOnAllNodes() {
+        fillConnection(ANN);
+        fillSmallConnections(i -> ANN);
+        peerBytes = MAX;
+
+        assertThat(fillConnection(BOB)).isEqualTo(SMALL);
+        assertThat(fillSmallConnections(i -> Owner.of("SHOP", "user" + i, i)))
+                .isEqualTo(RESERVE / 2 - RESERVE / 8 - SMALL);
+        assertThat(fillSmallConnections(i -> Owner.of("NEWS", "user" + i, i))).isEqualTo(RESERVE / 2);
+        assertThat(fillConnection(Owner.of("THIRD", "user", 0))).isZero();
+    }
+
+    @Test
+    void shouldLogASubscriptionThatEndsBecauseOfNewImports() {
+        StringWriter lines = new StringWriter();
+        Appender appender =
+                WriterAppender.newBuilder().setName("lines").setTarget(lines).build();
+        Logger logger = (Logger) LogManager.getRootLogger();
+        appender.start();
+        logger.addAppender(appender);
+        try (EmbeddedClient client = new EmbeddedClient(new Accounts(), Logins.OPEN)) {
+            client.write("CONNECT {}\r\nSUB from.> 1\r\n");
+            exhaust(client.gateway().subscriptionMemory());
+
+            client.gateway().change(Account.GLOBAL, new AccountRules(Limits.NONE, List.of(NEWS)));
+
+            assertThat(client.read()).contains(SubscriptionTable.TOO_MANY);
+        } finally {
+            logger.removeAppender(appender);
+        }
+        assertThat(lines.toString()).containsPattern("cid:\\d+ .* Subject \"from.>\" was unsubscribed");
+    }
+
+    private static void exhaust(SubscriptionMemory memory) {
+        int accounts = 0;
+        for (long bytes = 1L << 40; bytes > 0; bytes /= 2) {
+            while (memory.tryTake(Owner.of("A" + accounts, "user", 0), bytes, 0)) {
+                accounts++;
+            }
+        }
     }
 
     @Test
