@@ -4,7 +4,7 @@ import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accounts that a published message has left through service imports. Imports can form cycles, and several can match one subject at each step.
+ * The service imports that a published message has passed. Imports can form cycles, and several can match one subject at each step.
  * So all copies of a message share one count of hops, which bounds the work for one publish. Owned by the thread that publishes the message.
  */
 final class ImportPath {
@@ -19,7 +19,7 @@ final class ImportPath {
 
     private final Hops hops;
     private final @Nullable ImportPath before;
-    private final @Nullable Router left;
+    private final @Nullable ImportedService service;
     private final int length;
 
     private static final class Hops {
@@ -31,10 +31,10 @@ final class ImportPath {
         }
     }
 
-    private ImportPath(Hops hops, @Nullable ImportPath before, @Nullable Router left) {
+    private ImportPath(Hops hops, @Nullable ImportPath before, @Nullable ImportedService service) {
         this.hops = hops;
         this.before = before;
-        this.left = left;
+        this.service = service;
         this.length = before == null ? 0 : before.length + 1;
     }
 
@@ -51,17 +51,21 @@ final class ImportPath {
         return new ImportPath(hops, null, null);
     }
 
-    boolean hasLeft(Router account) {
-        return account.equals(left) || (before != null && before.hasLeft(account));
+    boolean contains(ImportedService other) {
+        return other.equals(service) || (before != null && before.contains(other));
     }
 
-    /** Counts a hop out of this account. Returns the longer path, or null if the message has reached a limit. */
+    /**
+     * Counts a hop. Returns the longer path, or null if the message has reached a limit.
+     *
+     * @param next null for the hop of an answer
+     */
     @Nullable
-    ImportPath tryLeave(Router account) {
+    ImportPath tryPass(@Nullable ImportedService next) {
         if (length == LENGTH_MAX || hops.count == HOPS_MAX) {
             return null;
         }
         hops.count++;
-        return new ImportPath(hops, this, account);
+        return new ImportPath(hops, this, next);
     }
 }

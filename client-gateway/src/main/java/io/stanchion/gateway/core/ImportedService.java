@@ -14,7 +14,6 @@ final class ImportedService implements Subscriber, AutoCloseable {
     private static final String INFO = "Nats-Request-Info: ";
     private static final String VERSION = "NATS/1.0";
 
-    private final Router importer;
     private final Router exporter;
     private final SubjectMapping there;
     private final Import.Answers rules;
@@ -59,7 +58,6 @@ final class ImportedService implements Subscriber, AutoCloseable {
     }
 
     ImportedService(Import definition, Router importer, Router exporter, LongSupplier nanoTime) {
-        this.importer = importer;
         this.exporter = exporter;
         this.there = definition.mapping().reversed();
         this.rules = definition.answers();
@@ -68,8 +66,8 @@ final class ImportedService implements Subscriber, AutoCloseable {
     }
 
     /**
-     * Passes on what clients publish, and nothing that the cluster itself does. As in nats-server, a request never returns to an account that it has
-     * left.
+     * Passes on what clients publish, and nothing that the cluster itself does. A request may return to an account, but never passes the same
+     * import twice.
      *
      * @return false if the other account has no subscriber for the request. The client is then told that there are no responders.
      */
@@ -80,7 +78,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
             return false;
         }
         ImportPath before = ImportPath.of(request);
-        ImportPath path = before.hasLeft(exporter) ? null : before.tryLeave(importer);
+        ImportPath path = before.contains(this) ? null : before.tryPass(this);
         if (path == null) {
             return false;
         }

@@ -25,7 +25,6 @@ final class ReplyPaths implements AutoCloseable {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SECRETS_BYTES = 1024;
 
-    private final Router there;
     private final Router here;
     private final Import.Answers rules;
     private final LongSupplier nanoTime;
@@ -53,7 +52,6 @@ final class ReplyPaths implements AutoCloseable {
 
     private ReplyPaths(
             Router there, Router here, Import.Answers rules, LongSupplier nanoTime, @Nullable ReplyPaths opposite) {
-        this.there = there;
         this.here = here;
         this.rules = rules;
         this.nanoTime = nanoTime;
@@ -114,7 +112,7 @@ final class ReplyPaths implements AutoCloseable {
         }
         Sender sender = answer.sender();
         if (sender != null) {
-            ImportPath hops = ImportPath.of(answer).tryLeave(there);
+            ImportPath hops = ImportPath.of(answer).tryPass(null);
             if (hops == null) {
                 return false;
             }

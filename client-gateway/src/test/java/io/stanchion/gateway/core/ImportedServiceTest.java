@@ -8,6 +8,8 @@ import io.stanchion.gateway.core.Import.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a service sees of the clients of another account. */
 class ImportedServiceTest {
@@ -42,7 +44,7 @@ class ImportedServiceTest {
     }
 
     @Test
-    void shouldDeliverOnceInEachAccountWhenImportsFormACycle() {
+    void shouldPassNoImportTwiceWhenImportsFormACycle() {
         importAll("SHOP", "NEWS", List.of(">"));
         importAll("NEWS", "SHOP", OVERLAPPING);
         List<Message> inShop = listen("SHOP");
@@ -50,8 +52,28 @@ class ImportedServiceTest {
 
         shop.publish(request(SUBJECT, null));
 
-        assertThat(inShop).hasSize(1);
+        assertThat(inShop).hasSize(1 + OVERLAPPING.size());
         assertThat(inNews).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NEWS", "SHOP"})
+    void shouldServeARequestThatReturnsToItsAccountThroughAnotherImport(String between) {
+        Import first = new Import(Kind.SERVICE, between, SubjectMapping.of("second", "first"), Answers.DEFAULT);
+        Import second = new Import(Kind.SERVICE, "SHOP", SubjectMapping.of("a.b", "second"), Answers.DEFAULT);
+        List<Message> asked = listen("SHOP");
+        List<Message> answered = new ArrayList<>();
+        shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, answered::add);
+        Router middle = accounts.named(between).router();
+
+        try (ImportedService out = new ImportedService(first, shop, middle, System::nanoTime);
+                ImportedService back = new ImportedService(second, middle, shop, System::nanoTime)) {
+            shop.publish(request(Subject.of("first"), Subject.of("in")));
+            assertThat(asked).hasSize(1);
+            shop.publish(request(asked.get(0).reply(), null));
+        }
+
+        assertThat(answered).hasSize(1);
     }
 
     /** Without a limit there would be 4 to the power of 15 copies. */
