@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +126,12 @@ class LauncherTest {
     }
 
     @Test
+    void shouldLetTheGroupReadTheFilesOfABackup() throws Exception {
+        program("java", "umask -S");
+        assertThat(launch(0, Map.of(), "backup").strip()).containsPattern(",g=rw?x,o=$");
+    }
+
+    @Test
     void shouldLoadAnArchiveOnlyFromADirectoryThatOtherUsersCannotChange() throws Exception {
         program("cksum", "echo 1");
         Path home = checkout.resolve("home");
@@ -146,9 +153,10 @@ class LauncherTest {
         assertThat(launch(0, traced)).contains("find_archive").doesNotContain(".cache/stanchion");
     }
 
-    private String launch(int status, Map<String, String> variables) throws Exception {
+    private String launch(int status, Map<String, String> variables, String... arguments) throws Exception {
         ProcessBuilder command =
                 new ProcessBuilder(checkout.resolve("deploy/bin/stanchion").toString());
+        command.command().addAll(List.of(arguments));
         Map<String, String> environment = command.environment();
         environment.keySet().removeIf(name -> name.startsWith("STANCHION_"));
         environment.put("PATH", checkout.resolve("tools") + ":" + System.getenv("PATH"));

@@ -36,6 +36,9 @@ public final class BackupFolder implements AutoCloseable {
     private static final String BACKUPS = "backups";
     private static final String FILES = "files";
     private static final String LOCK = "lock";
+    private static final String INCOMING = "incoming";
+    private static final String UNFINISHED = "unfinished";
+    private static final Set<String> OWN_FILES = Set.of(BACKUPS, FILES, LOCK, INCOMING, UNFINISHED);
 
     private final Path root;
     private final @Nullable FileChannel lockFile;
@@ -51,9 +54,9 @@ public final class BackupFolder implements AutoCloseable {
             throw new IOException(root + " holds other files; choose an empty directory for the backups");
         }
         PrivateDirectory.create(root);
-        PrivateDirectory.restrict(root);
-        PrivateDirectory.create(root.resolve(BACKUPS));
-        PrivateDirectory.create(root.resolve(FILES));
+        PrivateDirectory.restrict(root, name -> OWN_FILES.contains(name) && Files.isRegularFile(root.resolve(LOCK)));
+        PrivateDirectory.createChild(root.resolve(BACKUPS));
+        PrivateDirectory.createChild(root.resolve(FILES));
         FileChannel lockFile =
                 FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         return new BackupFolder(root, locked(root, lockFile, false));
@@ -162,12 +165,12 @@ public final class BackupFolder implements AutoCloseable {
 
     /** For a file that is being copied. */
     Path incoming() {
-        return root.resolve("incoming");
+        return root.resolve(INCOMING);
     }
 
     /** The list of the files that a backup has copied so far. */
     Path unfinished() {
-        return root.resolve("unfinished");
+        return root.resolve(UNFINISHED);
     }
 
     /** Whether the content is here. It was synced before it got its name, so its size is all that needs to be compared. */

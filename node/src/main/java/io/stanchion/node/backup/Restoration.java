@@ -63,7 +63,7 @@ public final class Restoration {
         refuseExistingData();
         refuseRunningCluster();
         PrivateDirectory.create(root);
-        PrivateDirectory.restrict(root);
+        PrivateDirectory.restrict(root, IGNORED::contains);
         try (DirectoryLock alone = DirectoryLock.take(root)) {
             refuseExistingData(); // another process may have restored a backup here meanwhile
             Path work = root.resolve(WORK);

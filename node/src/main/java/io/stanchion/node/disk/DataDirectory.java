@@ -106,7 +106,7 @@ public final class DataDirectory implements Incarnation, AutoCloseable {
             } else {
                 CipherFile.begin(root, encryption);
             }
-            PrivateDirectory.restrict(root);
+            PrivateDirectory.restrict(root, DataDirectory::isOwn);
             DataDirectory opened = new DataDirectory(root, lock, found, CipherFile.checkOf(encryption));
             opened.identity.change(self ->
                     self.with(self.lives().plus(Math.max(nowMillis, self.lives().incarnation() + 1))));
@@ -173,7 +173,7 @@ public final class DataDirectory implements Incarnation, AutoCloseable {
     private static void refuseForeignFiles(Path root) throws IOException {
         try (Stream<Path> files = Files.list(root)) {
             List<String> foreign = files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> !OWN_FILES.contains(name) && !SetAside.isOwn(name))
+                    .filter(name -> !isOwn(name))
                     .sorted()
                     .toList();
             if (foreign.contains(UNFINISHED_RESTORE) && !Files.exists(root.resolve(Identity.FILE))) {
@@ -185,6 +185,10 @@ public final class DataDirectory implements Incarnation, AutoCloseable {
                         + foreign.get(0) + "); choose an empty one with dir");
             }
         }
+    }
+
+    private static boolean isOwn(String name) {
+        return OWN_FILES.contains(name) || SetAside.isOwn(name);
     }
 
     static boolean isFilled(Path folder) throws IOException {

@@ -15,9 +15,30 @@ class BackupFolderTest {
 
         BackupFolder.openToWrite(root).close();
 
+        assertThat(Files.getPosixFilePermissions(root)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    void shouldLetTheGroupReadIfTheDirectoryAllowsIt(@TempDir Path root) throws Exception {
+        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-x---"));
+
+        BackupFolder.openToWrite(root).close();
+
         for (Path directory : new Path[] {root, root.resolve("backups"), root.resolve("files")}) {
             assertThat(Files.getPosixFilePermissions(directory))
-                    .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+                    .isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
         }
+    }
+
+    @Test
+    void shouldKeepTheModeOfADirectoryWithOtherFiles(@TempDir Path root) throws Exception {
+        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.createDirectory(root.resolve("backups"));
+        Files.createDirectory(root.resolve("log"));
+
+        BackupFolder.openToWrite(root).close();
+        BackupFolder.openToWrite(root).close();
+
+        assertThat(Files.getPosixFilePermissions(root)).isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 }

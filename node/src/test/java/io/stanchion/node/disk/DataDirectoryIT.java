@@ -61,6 +61,22 @@ class DataDirectoryIT {
         assertThat(Files.getPosixFilePermissions(root)).isEqualTo(PosixFilePermissions.fromString(after));
     }
 
+    @Test
+    void shouldKeepTheModeOfADirectoryWithOtherFiles() throws Exception {
+        open().close();
+        Files.createFile(root.resolve(".profile"));
+        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
+        open().close();
+        assertThat(Files.getPosixFilePermissions(root)).isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    @Test
+    void shouldKeepTheModeOfAnEmptyDirectoryWithTheStickyBit() throws Exception {
+        Files.setAttribute(Files.createDirectories(root), "unix:mode", Integer.parseInt("1777", 8));
+        open().close();
+        assertThat(Files.getPosixFilePermissions(root)).isEqualTo(PosixFilePermissions.fromString("rwxrwxrwx"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "lost+found", "raft", "db", "install"})
     void shouldTakeADirectoryWithNothingButEmptyOnesInside(String found) throws Exception {
