@@ -15,6 +15,9 @@ final class PatientConnections {
     /** Of all answers that clients have not read yet. A single answer may be larger. */
     static final int ANSWER_BYTES_MAX = 32 << 20;
 
+    /** Answers up to this size are not counted, so that a probe never ends a download. The limit of connections bounds their memory. */
+    static final int SMALL_ANSWER_BYTES_MAX = 16 << 10;
+
     /** In the order in which the server began to wait. */
     private final Set<ChannelHandlerContext> waiting = new LinkedHashSet<>();
 
@@ -38,7 +41,7 @@ final class PatientConnections {
 
     /** Called after {@link #begin} if the server waits until an answer is read. Makes room for it by closing the connections with the oldest answers. */
     void holdAnswer(ChannelHandlerContext connection, int bytes) {
-        if (!waiting.contains(connection)) {
+        if (bytes <= SMALL_ANSWER_BYTES_MAX || !waiting.contains(connection)) {
             return;
         }
         while (!answers.isEmpty() && answerBytes + bytes > ANSWER_BYTES_MAX) {

@@ -19,11 +19,22 @@ class PatientConnectionsTest {
         ChannelHandlerContext oldest = answered(HALF);
         ChannelHandlerContext second = answered(HALF);
 
-        ChannelHandlerContext newest = answered(1);
+        ChannelHandlerContext newest = answered(PatientConnections.SMALL_ANSWER_BYTES_MAX + 1);
 
         assertThat(oldest.channel().isOpen()).isFalse();
         assertThat(new ChannelHandlerContext[] {hasRead, second, newest})
                 .allMatch(each -> each.channel().isOpen());
+    }
+
+    @Test
+    void shouldNeitherCountASmallAnswerNorCloseAConnectionForIt() {
+        ChannelHandlerContext probe = answered(PatientConnections.SMALL_ANSWER_BYTES_MAX);
+        ChannelHandlerContext download = answered(PatientConnections.ANSWER_BYTES_MAX + 1);
+
+        answered(PatientConnections.SMALL_ANSWER_BYTES_MAX);
+
+        assertThat(probe.channel().isOpen()).isTrue();
+        assertThat(download.channel().isOpen()).isTrue();
     }
 
     private ChannelHandlerContext answered(int bytes) {
