@@ -6,18 +6,22 @@ import io.stanchion.node.disk.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Files that tell scripts about this process: its ID, from the beginning, and the ports that it listens on, while clients are let in. The files
  * are deleted when the process ends as it should. Thread-safe.
  */
 public final class ProcessFiles implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ProcessFiles.class);
     private static final String PID_FILE = "pid_file";
     private static final String PORTS_FILE_DIR = "ports_file_dir";
     private static final RunFiles NONE = new RunFiles("", "");
@@ -144,6 +148,12 @@ public final class ProcessFiles implements AutoCloseable {
             Files.writeString(file, text);
         } catch (IOException e) {
             throw new IOException(key + ": cannot write " + file + ": " + Reasons.ofWriting(e), e);
+        }
+        // Monitoring agents run as other users, and the umask of a node excludes those. Devices such as /dev/stdout
+        // keep their modes.
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                && !file.toFile().setReadable(true, false)) {
+            log.info("{}: cannot make {} readable for all users; check its owner", key, file);
         }
     }
 
