@@ -104,6 +104,9 @@ final class ClientServices {
     /** Null unless the JWTs of accounts are in a folder. */
     private final @Nullable ClaimRequests claims;
 
+    /** Null unless the JWTs of accounts are in the configuration only, and before the start. */
+    private volatile @Nullable MemoryClaims memoryClaims;
+
     /** In operator mode. */
     private final AccountImports imports;
 
@@ -287,11 +290,8 @@ final class ClientServices {
         closing.add("gateway", gateway);
         if (claims != null) {
             closing.add("requests for accounts", claims).start(timers);
-        } else if (own != null && gateway.logins().tokens() instanceof Operators) {
-            closing.add(
-                    "requests for accounts",
-                    MemoryClaims.serve(
-                            system, newAnswers(), () -> gateway.logins().tokens()));
+        } else if (own != null && gateway.logins().tokens() instanceof Operators operators) {
+            memoryClaims = closing.add("requests for accounts", MemoryClaims.serve(system, newAnswers(), operators));
         }
         var unused = timers.scheduleWithFixedDelay(
                 new PeriodicTask("sending acks again", acks.book()::look),
@@ -371,6 +371,10 @@ final class ClientServices {
     private void readAccountsFor(@Nullable TokenCheck tokens) throws IOException {
         if (claims != null && tokens instanceof Operators operators) {
             claims.change(operators);
+        }
+        MemoryClaims pushed = memoryClaims;
+        if (pushed != null) {
+            pushed.change(tokens);
         }
     }
 

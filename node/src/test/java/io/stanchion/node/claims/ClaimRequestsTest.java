@@ -227,7 +227,7 @@ class ClaimRequestsTest {
         String subject = "$SYS.ACCOUNT." + TestOperator.id(account) + ".CLAIMS.UPDATE";
         String later = operator.accountJwt(account, 200);
 
-        try (MemoryClaims ignored = MemoryClaims.serve(system, new Answers("a", "N"), () -> operators)) {
+        try (MemoryClaims ignored = MemoryClaims.serve(system, new Answers("a", "N"), operators)) {
             assertThat(ask(subject, later)).contains("not in resolver_preload");
             operators.accounts().put(AccountJwt.decode(operator.accountJwt(account, 100)));
 
@@ -237,5 +237,29 @@ class ClaimRequestsTest {
             assertThat(ask(subject, operator.accountJwt(account, 150))).contains("before the one");
         }
         assertThat(operators.accounts().find(TestOperator.id(account)).token()).isEqualTo(later);
+    }
+
+    @Test
+    void shouldKeepTheLaterJwtOfAnAccountAtAReloadWithoutAFolder() throws Exception {
+        requests.close();
+        NKey account = TestOperator.newAccount();
+        String id = TestOperator.id(account);
+        operators.accounts().put(AccountJwt.decode(operator.accountJwt(account, 100)));
+
+        try (MemoryClaims claims = MemoryClaims.serve(system, new Answers("a", "N"), operators)) {
+            assertThat(ask("$SYS.ACCOUNT." + id + ".CLAIMS.UPDATE", operator.accountJwt(account, 200)))
+                    .contains("jwt updated");
+
+            for (long preloadedAt : new long[] {100, 100, 300}) {
+                Operators reloaded = newOperators();
+                reloaded.accounts().put(AccountJwt.decode(operator.accountJwt(account, preloadedAt)));
+                claims.change(reloaded);
+                assertThat(reloaded.accounts().find(id).head().issuedAt()).isEqualTo(Math.max(200, preloadedAt));
+            }
+
+            Operators withoutAccount = newOperators();
+            claims.change(withoutAccount);
+            assertThat(withoutAccount.accounts().find(id)).isNull();
+        }
     }
 }
