@@ -59,7 +59,7 @@ record Door(List<PeerAddress> nodes, PeerTls tls, OperatorCalls calls, String ho
     static Door localOrAlone(@Nullable String configFile) throws IOException {
         LocalNodes.Found found = LocalNodes.findAny(configFile);
         if (!found.isGuess()) {
-            return of(found.addresses(), configFile, found.security(), found.how());
+            return of(found.addresses(), found.isAlone() ? null : configFile, found.security(), found.how());
         }
         Door guessed = of(found.addresses(), configFile, found.security(), "");
         try {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the nodes that run on this machine, so that an operator does not have to type an address. It reads the {@link ContactFile} of each
- * process. If it cannot, it loads the configuration that the command line of the process names.
+ * process. If it cannot, it loads the configuration that the command line of the process names. Only processes of {@link TrustedUsers} count.
  */
 final class LocalNodes {
     private static final String LOOPBACK = "127.0.0.1";
@@ -49,9 +49,10 @@ final class LocalNodes {
     /**
      * @param how a sentence for the operator: which nodes were found
      * @param isGuess whether no node was found
+     * @param isAlone whether it is a node without others; no configuration file has the secret of such a node
      * @param security what it takes to connect to them
      */
-    record Found(List<PeerAddress> addresses, String how, boolean isGuess, PeerSecurity security) {}
+    record Found(List<PeerAddress> addresses, String how, boolean isGuess, boolean isAlone, PeerSecurity security) {}
 
     /**
      * A process with a node in it.
@@ -144,21 +145,24 @@ final class LocalNodes {
         return chooseAny(running);
     }
 
-    /** The node that has this configuration. */
+    /** The node that has this configuration. Running nodes are consulted only if the file cannot be loaded. */
     static Found configured(String file) throws IOException {
-        List<Running> started = startedWith(file);
-        if (!started.isEmpty()) {
+        try {
+            return chooseAny(List.of(load(file)));
+        } catch (InvalidConfigException e) {
+            List<Running> started = startedWith(file);
+            if (started.isEmpty()) {
+                throw new IOException(e.getMessage(), e);
+            }
             return chooseAny(started);
         }
-        try {
-            ConfigLoader.Order order = new ConfigLoader(Program.STANCHION).load("-c", file);
-            if (order instanceof ConfigLoader.Run run) {
-                return chooseAny(List.of(Running.of(0, Path.of(""), NodeContact.of(run.config()))));
-            }
-            throw new IOException(file + " configures no node");
-        } catch (InvalidConfigException e) {
-            throw new IOException(e.getMessage(), e);
+    }
+
+    private static Running load(String file) throws IOException, InvalidConfigException {
+        if (new ConfigLoader(Program.STANCHION).load("-c", file) instanceof ConfigLoader.Run run) {
+            return Running.of(0, Path.of(""), NodeContact.of(run.config()));
         }
+        throw new IOException(file + " configures no node");
     }
 
     private static List<Running> candidates(@Nullable String configFile) throws IOException {
@@ -166,18 +170,26 @@ final class LocalNodes {
         if (!started.isEmpty()) {
             return started;
         }
-        List<String> unreadable = new ArrayList<>();
-        List<Running> readable = running(unreadable);
-        if (readable.isEmpty() && !unreadable.isEmpty()) {
-            throw new IOException("a node runs on this machine, but its configuration cannot be read ("
-                    + unreadable.get(0) + "); name its peer port with --peer HOST:PORT");
+        List<String> unusable = new ArrayList<>();
+        List<Running> usable = running(new TrustedUsers(configFile), arguments -> true, unusable);
+        if (!usable.isEmpty() || unusable.isEmpty()) {
+            return usable;
         }
-        return readable;
+        String problem = "a node runs on this machine, but " + unusable.get(0);
+        if (configFile == null) {
+            throw new IOException(
+                    problem + "; name its configuration file with -c, or its peer port with --peer HOST:PORT");
+        }
+        try {
+            return List.of(load(configFile));
+        } catch (InvalidConfigException e) {
+            throw new IOException(problem + "; name its peer port with --peer HOST:PORT", e);
+        }
     }
 
     /** What it takes to connect to one of these nodes, if a node on this machine belongs to the same cluster. */
     static PeerSecurity securityOf(List<PeerAddress> nodes) {
-        return securityOf(nodes, running(new ArrayList<>()));
+        return securityOf(nodes, running(new TrustedUsers(null), arguments -> true, new ArrayList<>()));
     }
 
     static PeerSecurity securityOf(List<PeerAddress> nodes, List<Running> running) {
@@ -190,14 +202,14 @@ final class LocalNodes {
 
     /** What it takes to connect to the cluster that has this configuration. */
     static PeerSecurity securityOf(String file) throws IOException {
-        List<Running> started = startedWith(file);
-        if (started.stream().map(each -> each.contact.clusterId()).distinct().count() == 1) {
-            return started.get(0).security;
-        }
         try {
             return new ConfigLoader(Program.STANCHION).loadPeerSecurity(file);
         } catch (InvalidConfigException e) {
-            throw new IOException(e.getMessage(), e);
+            List<Running> started = startedWith(file);
+            if (started.stream().map(each -> each.contact.clusterId()).distinct().count() != 1) {
+                throw new IOException(e.getMessage(), e);
+            }
+            return started.get(0).security;
         }
     }
 
@@ -206,15 +218,15 @@ final class LocalNodes {
         Path wanted = Path.of(file).toAbsolutePath().normalize();
         Predicate<String> namesFile = argument ->
                 Path.of(argument.replaceFirst("^-[-\\w]+=", "")).normalize().equals(wanted);
-        return running(arguments -> Arrays.stream(arguments).anyMatch(namesFile), new ArrayList<>());
+        return running(
+                new TrustedUsers(file), arguments -> Arrays.stream(arguments).anyMatch(namesFile), new ArrayList<>());
     }
 
-    private static List<Running> running(List<String> unreadable) {
-        return running(arguments -> true, unreadable);
-    }
-
-    /** @param isWanted is given the arguments of a node, with absolute names of configuration files */
-    private static List<Running> running(Predicate<String[]> isWanted, List<String> unreadable) {
+    /**
+     * @param isWanted is given the arguments of a node, with absolute names of configuration files
+     * @param unusable receives the reason for each node that is left out
+     */
+    private static List<Running> running(TrustedUsers trusted, Predicate<String[]> isWanted, List<String> unusable) {
         List<Running> readable = new ArrayList<>();
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             String[] words = process.info().arguments().orElse(new String[0]);
@@ -223,6 +235,12 @@ final class LocalNodes {
                 continue;
             }
             long pid = process.pid();
+            if (!trusted.owns(process)) {
+                if (process.isAlive()) {
+                    unusable.add("it belongs to another user (process " + pid + ")");
+                }
+                continue;
+            }
             Path folder = folderOf(pid);
             String[] arguments = withAbsoluteFiles(folder, Arrays.copyOfRange(words, main + 1, words.length));
             try {
@@ -231,7 +249,8 @@ final class LocalNodes {
                             .ifPresent(contact -> readable.add(Running.of(pid, folder, contact)));
                 }
             } catch (InvalidConfigException e) {
-                unreadable.add("process " + pid + ": " + String.join("; ", e.problems()));
+                unusable.add("its configuration cannot be read (process " + pid + ": " + String.join("; ", e.problems())
+                        + ")");
             }
         }
         return readable;
@@ -243,6 +262,7 @@ final class LocalNodes {
                     List.of(USUAL),
                     "no node was found on this machine; trying the usual peer port, 6222",
                     true,
+                    false,
                     PeerSecurity.NONE);
         }
         List<Running> clustered =
@@ -282,6 +302,7 @@ final class LocalNodes {
                 running.stream().map(Running::address).toList(),
                 "found on this machine: " + names,
                 false,
+                running.get(0).contact.isAlone(),
                 running.get(0).security);
     }
 

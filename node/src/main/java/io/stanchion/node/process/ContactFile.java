@@ -60,7 +60,7 @@ public final class ContactFile implements AutoCloseable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /** Empty if the process has none, if it belongs to another user, or if this system has no {@code /proc}. */
+    /** Empty if the process has none, if it is malformed, if it belongs to another user, or if this system has no {@code /proc}. */
     public static Optional<NodeContact> read(long pid) {
         try (DirectoryStream<Path> descriptors =
                 Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "fd"), ContactFile::isContactFile)) {
@@ -70,7 +70,7 @@ public final class ContactFile implements AutoCloseable {
                 }
             }
             return Optional.empty();
-        } catch (IOException | DirectoryIteratorException e) {
+        } catch (IOException | DirectoryIteratorException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
@@ -78,7 +78,8 @@ public final class ContactFile implements AutoCloseable {
     private static boolean isContactFile(Path descriptor) {
         try {
             return String.valueOf(Files.readSymbolicLink(descriptor).getFileName())
-                    .startsWith(PREFIX);
+                            .startsWith(PREFIX)
+                    && Files.isRegularFile(descriptor); // reading a FIFO would block
         } catch (IOException e) {
             return false; // closed meanwhile
         }
