@@ -19,6 +19,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeRequests implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeRequests.class);
+    private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9_-]+");
+    private static final int NODE_ID_BYTES_MAX = 255;
     private static final int WAITING_MAX = 8;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long RETRY_MILLIS = 50;
@@ -75,11 +78,7 @@ public final class NodeRequests implements AutoCloseable {
 
     private Interest serve(String subject, String verb, Change change) {
         return bus.subscribe(Subject.of(subject), null, Scope.CLUSTER, message -> {
-            ByteBuf content = message.content();
-            String nodeId = content.toString(
-                    content.readerIndex() + message.headerBytes(),
-                    content.readableBytes() - message.headerBytes(),
-                    StandardCharsets.UTF_8);
+            String nodeId = nodeIdOf(message);
             Subject reply = message.reply();
             String who = who(message.sender());
             try {
@@ -91,7 +90,19 @@ public final class NodeRequests implements AutoCloseable {
         });
     }
 
-    /** The user is known only if the client has logged in, and is connected to this node. */
+    /** Empty if the payload is no node ID. Such a payload must not reach the log, where it could pass for a part of an audit line. */
+    private static String nodeIdOf(Message message) {
+        ByteBuf content = message.content();
+        int length = content.readableBytes() - message.headerBytes();
+        if (length > NODE_ID_BYTES_MAX) {
+            return "";
+        }
+        String payload =
+                content.toString(content.readerIndex() + message.headerBytes(), length, StandardCharsets.UTF_8);
+        return NODE_ID.matcher(payload).matches() ? payload : "";
+    }
+
+    /** The user is unknown if the client has not logged in, or if a former leader has passed the request on. */
     private static String who(@Nullable Sender sender) {
         return (sender == null || sender.user().isEmpty() ? "a client" : sender.user()) + " (NATS request)";
     }

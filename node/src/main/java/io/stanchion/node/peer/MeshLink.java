@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
 final class MeshLink implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MeshLink.class);
     private static final Subject SYSTEM_REQUEST = Subject.of("$SYS.REQ.");
+    private static final Subject MEMBER_REQUEST = Subject.of("_STAN.raft.");
     private static final int FRAME_BYTES_MAX = 256 << 10;
     private static final int FRAME_ITEMS_MAX = 1024;
     private static final long RETRY_MILLIS_MIN = 50;
@@ -236,7 +237,9 @@ final class MeshLink implements AutoCloseable {
             routed.setAccount(account);
         }
         Sender sender = message.sender();
-        if (sender != null && message.subject().startsWith(SYSTEM_REQUEST)) {
+        if (sender != null
+                && (message.subject().startsWith(SYSTEM_REQUEST)
+                        || message.subject().startsWith(MEMBER_REQUEST))) {
             routed.setUser(sender.user()); // the audit log of the other node names who has changed something
         }
         Term term = message.term();

@@ -34,6 +34,15 @@ class NodeRequestsIT {
                     .isEqualTo("-ERR adding node \"x\": node x is not among the peers");
             assertThat(ask(nats, cluster, "remove", "x"))
                     .startsWith("-ERR removing node \"x\": node x is not a member; the members are ");
+            try (AuditLines audit = new AuditLines()) {
+                for (String forged : List.of("x\" is done", "x".repeat(256))) {
+                    assertThat(ask(nats, cluster, "remove", forged))
+                            .isEqualTo("-ERR removing node \"\": invalid node ID");
+                }
+                assertThat(audit.lines())
+                        .contains("AUDIT: a client (NATS request): removing node \"\" was refused: invalid node ID")
+                        .noneMatch(line -> line.contains("node \"x"));
+            }
             assertThat(ask(nats, cluster, "add", follower.id())).isEqualTo("+OK");
             try (AuditLines audit = new AuditLines()) {
                 assertThat(ask(nats, cluster, "remove", follower.id())).isEqualTo("+OK");
@@ -45,11 +54,16 @@ class NodeRequestsIT {
     }
 
     @Test
-    void shouldTakeTheLeaderOutOfTheGroup() throws Exception {
-        try (TestCluster cluster = TestCluster.start(3, List.of(), List.of("allow_add_remove_node: true"));
-                StanClients clients = new StanClients(cluster)) {
+    void shouldTakeTheLeaderOutOfTheGroupAndNameTheUserOfAFollower() throws Exception {
+        String users = "authorization { user: alice, password: pw, timeout: " + TIMEOUT.toSeconds() + " }\n";
+        try (TestCluster cluster = TestCluster.start(3, users, List.of(), List.of("allow_add_remove_node: true"));
+                StanClients clients = new StanClients(cluster, "alice");
+                AuditLines audit = new AuditLines()) {
             TestNode leader = cluster.awaitLeader();
             Connection nats = clients.nats("operator", cluster.awaitFollower());
+
+            assertThat(ask(nats, cluster, "add", "x")).startsWith("-ERR");
+            assertThat(audit.lines()).anyMatch(line -> line.startsWith("AUDIT: alice (NATS request): adding node"));
 
             assertThat(ask(nats, cluster, "remove", leader.id())).isEqualTo("+OK");
 

@@ -72,7 +72,7 @@ final class TestCluster implements AutoCloseable {
         return start(size, topSettings, streamingSettings, List.of());
     }
 
-    private static TestCluster start(
+    static TestCluster start(
             int size, String topSettings, List<String> streamingSettings, List<String> clusterSettings)
             throws IOException {
         Path folder = Files.createTempDirectory("stanchion-it-");
