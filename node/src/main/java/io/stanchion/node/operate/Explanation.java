@@ -118,14 +118,17 @@ final class Explanation {
                 : Progress.STUCK;
     }
 
-    /** Whether a member has acknowledged a message recently. */
-    private static boolean makesProgress(MemberInfo member) {
+    /**
+     * Whether a member has acknowledged messages before, and its next ack is not overdue. This does not prove progress: after an idle period, the
+     * time counts from the first delivery.
+     */
+    private static boolean isInTime(MemberInfo member) {
         return member.getAcknowledged() > 0 && member.getUnacknowledgedMillis() < STUCK_LONG_MILLIS;
     }
 
-    /** Whether a member makes progress, but too slowly for its window: many messages wait in the client until their ack wait has passed. */
+    /** Whether a member seems too slow for its window: many messages wait in the client until their ack wait has passed. */
     private static boolean isOverloaded(MemberInfo member) {
-        return makesProgress(member) && member.getRedelivered() > FAILING_MESSAGES_MAX;
+        return isInTime(member) && member.getRedelivered() > FAILING_MESSAGES_MAX;
     }
 
     private String lagAge() {
@@ -201,9 +204,9 @@ final class Explanation {
                     .formatted(client, member.getNode()));
         }
         if (member.getUnacknowledged() > 0
-                && makesProgress(member)
+                && isInTime(member)
                 && !member.getNode().isEmpty()) {
-            explainProgress(member);
+            explainPace(member);
         } else if (member.getUnacknowledged() > 0) {
             explainPending(member);
         }
@@ -222,12 +225,15 @@ final class Explanation {
         }
     }
 
-    private void explainProgress(MemberInfo member) {
-        say("%s holds %d of %d messages and is making progress: it has acknowledged %s since %s."
+    private void explainPace(MemberInfo member) {
+        say(("%s holds %d of %d messages, and its next ack has been outstanding for %s; it counts as stuck after %s."
+                        + " It has acknowledged %s since %s.")
                 .formatted(
                         member.getClientId(),
                         member.getUnacknowledged(),
                         member.getMaxInFlight(),
+                        duration(member.getUnacknowledgedMillis()),
+                        duration(STUCK_LONG_MILLIS),
                         count(member.getAcknowledged(), "message"),
                         member.getKnownFromStart() ? "it subscribed" : "the present leader took over"));
         if (member.getUnacknowledged() >= member.getMaxInFlight()) {
@@ -239,19 +245,22 @@ final class Explanation {
                     ("%d messages were redelivered, up to %d times. If they wait in the client for longer than its ack wait,"
                                     + " lower its max in flight or raise the ack wait. Otherwise the client fails on them.")
                             .formatted(member.getRedelivered(), member.getWorstRedeliveries()));
+            say("Message %d was redelivered most often.".formatted(member.getWorstSequence()));
+            suggestPeek(member);
         } else if (member.getWorstRedeliveries() >= REDELIVERIES_MANY) {
             explainFailure(member);
         }
     }
 
     private void explainFailure(MemberInfo member) {
-        say(("Message %d was redelivered %d times, so the client probably fails on it."
-                        + " Look at it with \"stanchion peek %s --from %d --count 1\".")
-                .formatted(
-                        member.getWorstSequence(),
-                        member.getWorstRedeliveries(),
-                        Words.argument(channel.getName()),
-                        member.getWorstSequence()));
+        say("Message %d was redelivered %d times, so the client probably fails on it."
+                .formatted(member.getWorstSequence(), member.getWorstRedeliveries()));
+        suggestPeek(member);
+    }
+
+    private void suggestPeek(MemberInfo member) {
+        say("Look at it with \"stanchion peek %s --from %d --count 1\"."
+                .formatted(Words.argument(channel.getName()), member.getWorstSequence()));
     }
 
     private void explainPending(MemberInfo member) {

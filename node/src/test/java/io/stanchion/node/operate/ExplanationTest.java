@@ -63,10 +63,11 @@ class ExplanationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {300, 5_000})
-    void shouldSayThatASlowClientWithAFullWindowMakesProgress(long quietMillis) {
+    void shouldClaimNeitherProgressNorAStandstillWhileAnAckIsNotOverdue(long quietMillis) {
         assertThat(explain(behind(84).addMembers(stuck("w").setAcknowledged(90).setUnacknowledgedMillis(quietMillis))))
-                .contains("w holds 16 of 16 messages and is making progress: it has acknowledged 90 messages")
-                .doesNotContain("nothing new", "acknowledged none", "Check that");
+                .contains("w holds 16 of 16 messages, and its next ack has been outstanding for "
+                        + Words.duration(quietMillis) + "; it counts as stuck after 10 s. It has acknowledged 90")
+                .doesNotContain("progress", "nothing new", "acknowledged none", "Check that");
     }
 
     @Test
@@ -76,10 +77,13 @@ class ExplanationTest {
                         .setAcknowledged(90)
                         .setUnacknowledgedMillis(300)
                         .setRedelivered(12)
+                        .setWorstSequence(17)
                         .setWorstRedeliveries(5));
 
         assertThat(Explanation.progressOf(consumer)).isEqualTo(Progress.BEHIND);
-        assertThat(explain(consumer)).contains("lower its max in flight").doesNotContain("probably fails");
+        assertThat(explain(consumer))
+                .contains("lower its max in flight", "Message 17 was", "\"stanchion peek orders --from 17 --count 1\"")
+                .doesNotContain("probably fails");
     }
 
     @Test
