@@ -122,7 +122,11 @@ final class Console {
             }
             Preview preview = Preview.of(change.build(), question -> ask(door, question));
             if (confirmation.obtain(commandLine, preview.effect())) {
-                complete(door, preview.request().toBuilder());
+                if (preview.request().isPresent()) {
+                    complete(door, preview.request().get().toBuilder());
+                } else {
+                    out().println("there was nothing to delete");
+                }
             }
         });
     }

@@ -13,14 +13,16 @@ import io.stanchion.proto.operate.OperatorReply;
 import io.stanchion.proto.operate.OperatorRequest;
 import io.stanchion.proto.operate.PurgeRequest;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * What a destructive request would do. It is determined with read-only requests.
  *
  * @param effect in sentences
- * @param request bound to the channel, the consumer and the messages that the sentences describe. It does not affect later ones
+ * @param request bound to the channel, the consumer and the messages that the sentences describe. It does not affect later ones. Empty if
+ *     there is nothing to do
  */
-public record Preview(String effect, OperatorRequest request) {
+public record Preview(String effect, Optional<OperatorRequest> request) {
     /** Answers read-only requests. */
     @FunctionalInterface
     public interface Cluster {
@@ -41,7 +43,8 @@ public record Preview(String effect, OperatorRequest request) {
             case DISCONNECT -> disconnect(request.getDisconnect().getClientId(), queries);
             default -> throw new IllegalArgumentException(request.getRequestCase() + " is not destructive");
         };
-        return new Preview(effect, bound.build());
+        boolean deletesNothing = bound.hasPurge() && bound.getPurge().getUpTo() == 0;
+        return new Preview(effect, deletesNothing ? Optional.empty() : Optional.of(bound.build()));
     }
 
     private static String purge(PurgeRequest.Builder purge, ClusterQueries queries) throws IOException {
@@ -53,15 +56,10 @@ public record Preview(String effect, OperatorRequest request) {
         if (purge.getOlderThanMillis() > 0) {
             last = Math.min(last, queries.firstYoungerThan(channel, purge.getOlderThanMillis()) - 1);
         }
-        purge.setChannelId(channel.getChannelId());
-        if (last > 0) { // 0 would stand for no upper bound
-            purge.setUpTo(last);
-        }
+        long deleted = Math.max(0, last + 1 - firstSequence(channel));
+        purge.setChannelId(channel.getChannelId()).setUpTo(deleted == 0 ? 0 : last);
         return "This deletes %d of the %s of channel %s."
-                .formatted(
-                        Math.max(0, last + 1 - firstSequence(channel)),
-                        count(channel.getMessages(), "message"),
-                        channel.getName());
+                .formatted(deleted, count(channel.getMessages(), "message"), channel.getName());
     }
 
     private static String deleteChannel(DeleteChannelRequest.Builder delete, ClusterQueries queries)
@@ -99,7 +97,12 @@ public record Preview(String effect, OperatorRequest request) {
         ChannelInfo channel = queries.channel(move.getChannel());
         long end = channel.getLastSequence() + 1;
         long next = Math.max(firstSequence(channel), Math.min(end, target(move, channel, queries)));
-        move.setConsumerId(consumer.getConsumerId());
+        move.setConsumerId(consumer.getConsumerId())
+                .setToSequence(next)
+                .clearToStart()
+                .clearToEnd()
+                .clearToTimeMillis()
+                .clearToAgeMillis();
         long skipped = consumer.getLag() - (end - next);
         return "This moves %s to message %d. It is %s behind now, and %d afterwards."
                         .formatted(title(consumer), next, count(consumer.getLag(), "message"), end - next)

@@ -3,6 +3,9 @@ package io.stanchion.node.operate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.operate.ChannelInfo;
+import io.stanchion.proto.operate.ConsumerInfo;
+import io.stanchion.proto.operate.MemberInfo;
+import io.stanchion.proto.operate.MoveDurableRequest;
 import io.stanchion.proto.operate.OperatorReply;
 import io.stanchion.proto.operate.OperatorRequest;
 import io.stanchion.proto.operate.PurgeRequest;
@@ -26,6 +29,11 @@ class PreviewTest {
     private static OperatorReply answer(OperatorRequest.Builder question) {
         return OperatorReply.newBuilder()
                 .addChannels(ORDERS)
+                .addConsumers(ConsumerInfo.newBuilder()
+                        .setChannel("orders")
+                        .setDurableName("archive")
+                        .setConsumerId(3)
+                        .addMembers(MemberInfo.newBuilder().setClientId("w")))
                 .addMessages(StoredMessage.newBuilder()
                         .setTimeMillis(1_000 * question.getPeek().getFrom()))
                 .build();
@@ -44,8 +52,8 @@ class PreviewTest {
         Preview preview = purge(PurgeRequest.newBuilder().setAll(true));
 
         assertThat(preview.effect()).isEqualTo("This deletes 100 of the 100 messages of channel orders.");
-        assertThat(preview.request().getPurge().getUpTo()).isEqualTo(110);
-        assertThat(preview.request().getPurge().getChannelId()).isEqualTo(7);
+        assertThat(preview.request().orElseThrow().getPurge().getUpTo()).isEqualTo(110);
+        assertThat(preview.request().orElseThrow().getPurge().getChannelId()).isEqualTo(7);
     }
 
     @ParameterizedTest
@@ -54,5 +62,35 @@ class PreviewTest {
         assertThat(purge(PurgeRequest.newBuilder().setOlderThanMillis(ageMillis))
                         .effect())
                 .startsWith("This deletes " + messages + " of");
+    }
+
+    @Test
+    void shouldHaveNoRequestForAPurgeThatDeletesNothing() throws IOException {
+        ChannelInfo empty = ChannelInfo.newBuilder().setName("orders").build();
+        OperatorRequest all = OperatorRequest.newBuilder()
+                .setPurge(PurgeRequest.newBuilder().setChannel("orders").setAll(true))
+                .build();
+        Preview.Cluster cluster =
+                question -> OperatorReply.newBuilder().addChannels(empty).build();
+
+        assertThat(Preview.of(all, cluster).request()).isEmpty();
+        assertThat(purge(PurgeRequest.newBuilder().setUpTo(10)).request()).isEmpty();
+    }
+
+    @Test
+    void shouldBindAMoveToThePositionThatItShows() throws IOException {
+        MoveDurableRequest move = MoveDurableRequest.newBuilder()
+                .setChannel("orders")
+                .setName("archive")
+                .build();
+        OperatorRequest toEnd = OperatorRequest.newBuilder()
+                .setMoveDurable(move.toBuilder().setToEnd(true))
+                .build();
+
+        Preview preview = Preview.of(toEnd, PreviewTest::answer);
+
+        assertThat(preview.effect()).contains("to message 111.");
+        assertThat(preview.request().orElseThrow().getMoveDurable())
+                .isEqualTo(move.toBuilder().setConsumerId(3).setToSequence(111).build());
     }
 }
