@@ -156,10 +156,21 @@ public final class ClusterCommand {
         return answer(() -> {
             Door door = door();
             StatusReply seen = ask(door);
+            if (!confirmation.isGiven() && change.hasReplace() && isMade(change.getReplace(), seen)) {
+                return "node " + change.getReplace().getBy().getNodeId() + " is a member already, and node " + nodeId
+                        + " is not; nothing was changed";
+            }
             boolean isConfirmed =
                     confirmation.isGiven() || confirmation.obtain(commandLine(), effectOfRemoval(nodeId, change, seen));
             return isConfirmed ? make(change, door, seen) : "";
         });
+    }
+
+    private static boolean isMade(Replacement replacement, StatusReply seen) {
+        List<GroupMember> members =
+                seen.getMembersList().stream().map(GroupMember::of).toList();
+        return members.stream().noneMatch(member -> member.nodeId().equals(replacement.getOld()))
+                && members.stream().anyMatch(GroupMember.of(replacement.getBy())::isAtPlaceOf);
     }
 
     private static String effectOfRemoval(String nodeId, ChangeRequest.Builder change, StatusReply seen)

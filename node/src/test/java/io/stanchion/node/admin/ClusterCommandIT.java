@@ -92,6 +92,18 @@ class ClusterCommandIT {
     }
 
     @Test
+    void shouldSucceedWithoutAQuestionIfAReplacementIsRepeated() {
+        Member d = GONE.toBuilder().setNodeId("d").setRaftPort(2).build();
+        a.sees(List.of(a.member(), b.member(), d));
+        a.onChange = request -> refusal("an unconfirmed request was sent");
+
+        assertThat(command("replace", "c", "d=127.0.0.1:1")).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("node d is a member already");
+        assertThat(command("replace", "c", "d=127.0.0.1:6222")).isEqualTo(1);
+        assertThat(err.toString()).contains("node c is not a member");
+    }
+
+    @Test
     void shouldLeaveAnAuditLineForEachChangeAndEachRefusal() {
         String who = "AUDIT: " + Console.caller() + " (127.0.0.1): ";
         try (AuditLines audit = new AuditLines()) {
