@@ -106,7 +106,7 @@ public final class BackupCommand implements Callable<Integer> {
                             .println("This backup may not be usable: " + made.doubt() + ". Earlier ones are kept.");
                     return false;
                 }
-                report(door);
+                report(door, seen.getClusterId());
                 tellDropped(folder.drop(kept, made.backup()));
             }
             return true;
@@ -114,10 +114,10 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     /** For the metric that the alert on missing backups watches. The backup is good even if no node hears of it. */
-    private void report(Door door) {
+    private void report(Door door, String clusterId) {
         try {
             PeerAddress node = door.findAlive();
-            door.calls().reportBackup(node.host(), node.port());
+            door.calls().reportBackup(node.host(), node.port(), clusterId);
         } catch (IOException e) {
             commandLine().getErr().println("The backup is stored, but the metrics will not show it: " + e.getMessage());
         }

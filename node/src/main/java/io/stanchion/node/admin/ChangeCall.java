@@ -23,7 +23,6 @@ final class ChangeCall {
     private final ChangeRequest request;
     private final List<PeerAddress> doors;
     private final boolean wasMember;
-    private final String caller = Console.caller();
     private int turn;
     private long end;
 
@@ -49,7 +48,7 @@ final class ChangeCall {
         while (true) {
             long began = System.nanoTime();
             try {
-                ChangeReply reply = calls.change(asked.host(), asked.port(), request, caller);
+                ChangeReply reply = calls.change(asked.host(), asked.port(), request);
                 if (reply.getNotLeader()) {
                     goOn(began, new IOException("the cluster has no leader now; nothing was changed"));
                     asked = reply.getLeader().getPeerPort() > 0 ? address(reply.getLeader()) : nextDoor();

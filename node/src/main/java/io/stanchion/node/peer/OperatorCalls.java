@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.stanchion.proto.operate.OperatorReply;
 import io.stanchion.proto.operate.OperatorRequest;
+import io.stanchion.proto.peer.BackupReport;
 import io.stanchion.proto.peer.BackupRequest;
 import io.stanchion.proto.peer.ChangeReply;
 import io.stanchion.proto.peer.ChangeRequest;
@@ -58,16 +59,9 @@ public final class OperatorCalls {
         return call(host, port, FIRST_MILLIS, node -> node.status(StatusRequest.getDefaultInstance()));
     }
 
-    /**
-     * @param caller the user and the machine, for the audit log
-     * @throws IOException if the node does not answer; a change that it refuses is a reply
-     */
-    public ChangeReply change(String host, int port, ChangeRequest request, String caller) throws IOException {
-        return call(
-                host,
-                port,
-                CHANGE_MILLIS,
-                node -> node.withInterceptors(CallerAddress.naming(caller)).change(request));
+    /** @throws IOException if the node does not answer; a change that it refuses is a reply */
+    public ChangeReply change(String host, int port, ChangeRequest request) throws IOException {
+        return call(host, port, CHANGE_MILLIS, node -> node.change(request));
     }
 
     /** @throws IOException if the node does not answer; what it refuses is a reply */
@@ -105,12 +99,9 @@ public final class OperatorCalls {
     }
 
     /** Tells a node that a backup of its cluster is stored and usable. The node that has sent the backup cannot know that. */
-    public void reportBackup(String host, int port) throws IOException {
-        call(
-                host,
-                port,
-                FIRST_MILLIS,
-                node -> node.withInterceptors(BackupReports.reporting()).status(StatusRequest.getDefaultInstance()));
+    public void reportBackup(String host, int port, String clusterId) throws IOException {
+        BackupReport report = BackupReport.newBuilder().setClusterId(clusterId).build();
+        call(host, port, FIRST_MILLIS, node -> node.reportBackup(report));
     }
 
     private <T> T call(String host, int port, long millis, Function<PeerGrpc.PeerBlockingStub, T> question)

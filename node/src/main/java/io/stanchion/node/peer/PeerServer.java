@@ -13,6 +13,8 @@ import io.stanchion.proto.operate.OperatorReply;
 import io.stanchion.proto.operate.OperatorRequest;
 import io.stanchion.proto.peer.AppendRequest;
 import io.stanchion.proto.peer.AppendResponse;
+import io.stanchion.proto.peer.BackupReport;
+import io.stanchion.proto.peer.BackupReportReply;
 import io.stanchion.proto.peer.BackupRequest;
 import io.stanchion.proto.peer.ChangeReply;
 import io.stanchion.proto.peer.ChangeRequest;
@@ -50,7 +52,7 @@ public final class PeerServer implements AutoCloseable {
     private final PeerMesh mesh;
     private final @Nullable LimitedPort limited;
     private final Server server;
-    private final BackupReports backups = new BackupReports();
+    private volatile Instant lastBackup = Instant.EPOCH;
 
     /** Runs slow work: checkpoints and changes of members. Idle threads end. */
     private final ExecutorService slow = Executors.newCachedThreadPool(task -> {
@@ -84,7 +86,6 @@ public final class PeerServer implements AutoCloseable {
                 .addService(new Service())
                 .callExecutor(new MeshOnLoop())
                 .intercept(new CallerAddress())
-                .intercept(backups)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .permitKeepAliveTime(500, TimeUnit.MILLISECONDS)
@@ -105,7 +106,7 @@ public final class PeerServer implements AutoCloseable {
 
     /** When a backup was last reported to this node; the epoch if none was. */
     public Instant lastBackup() {
-        return backups.last();
+        return lastBackup;
     }
 
     @Override
@@ -183,6 +184,18 @@ public final class PeerServer implements AutoCloseable {
         }
 
         @Override
+        public void reportBackup(BackupReport report, StreamObserver<BackupReportReply> caller) {
+            String objection = objection(report.getClusterId());
+            if (!objection.isEmpty()) {
+                caller.onError(refusal(objection));
+                return;
+            }
+            lastBackup = Instant.now();
+            caller.onNext(BackupReportReply.getDefaultInstance());
+            caller.onCompleted();
+        }
+
+        @Override
         public void standing(StandingRequest request, StreamObserver<StandingReply> caller) {
             String objection = objection(request.getClusterId());
             if (!objection.isEmpty()) {
@@ -223,7 +236,7 @@ public final class PeerServer implements AutoCloseable {
                 caller.onError(refusal(objection));
                 return;
             }
-            String who = CallerAddress.who();
+            String who = request.getCaller() + " (" + CallerAddress.present() + ")";
             slow.execute(() -> {
                 ChangeReply reply;
                 try {
