@@ -36,11 +36,22 @@ final class Confirmation {
         this.terminal = terminal;
     }
 
-    @SuppressWarnings(
-            "SystemConsoleNull") // it is null without a terminal, except in Java 22 to 24, which then read the standard
-    // input
+    @SuppressWarnings("SystemConsoleNull") // null without a terminal, except in Java 22 to 24
     private static Optional<String> askAtConsole(String question) {
-        return Optional.ofNullable(System.console()).map(console -> console.readLine("%s", question));
+        return Optional.ofNullable(System.console())
+                .filter(Confirmation::isTerminal)
+                .map(console -> console.readLine("%s", question));
+    }
+
+    /** Java 22 to 24 have a console even if the standard input is redirected. Reading it would block, or take a line from a script. */
+    private static boolean isTerminal(java.io.Console console) {
+        try {
+            return (Boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
+        } catch (NoSuchMethodException e) {
+            return true; // before Java 22, only a terminal has a console
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Console.isTerminal cannot be called", e);
+        }
     }
 
     /** Whether the operator has agreed in advance, so that the effect need not be determined. */
