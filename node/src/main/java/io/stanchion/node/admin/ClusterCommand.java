@@ -190,7 +190,9 @@ public final class ClusterCommand {
 
     private static String make(ChangeRequest.Builder change, Door door, StatusReply seen)
             throws IOException, InterruptedException {
-        ChangeRequest request = change.setClusterId(seen.getClusterId()).setCaller(Console.caller()).build();
+        ChangeRequest request = change.setClusterId(seen.getClusterId())
+                .setCaller(Console.caller())
+                .build();
         return new ChangeCall(door.calls(), request, door.nodes(), seen).make();
     }
 

@@ -206,7 +206,11 @@ final class LocalNodes {
             return new ConfigLoader(Program.STANCHION).loadPeerSecurity(file);
         } catch (InvalidConfigException e) {
             List<Running> started = startedWith(file);
-            if (started.stream().map(each -> each.contact.clusterId()).distinct().count() != 1) {
+            if (started.stream()
+                            .map(each -> each.contact.clusterId())
+                            .distinct()
+                            .count()
+                    != 1) {
                 throw new IOException(e.getMessage(), e);
             }
             return started.get(0).security;

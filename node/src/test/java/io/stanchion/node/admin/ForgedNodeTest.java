@@ -50,7 +50,8 @@ class ForgedNodeTest {
 
     private void forge(String... wrapper) throws IOException {
         Path own = Files.writeString(
-                folder.resolve("forged.conf"), CONFIG.formatted(FORGED.port(), ", secret: \"known to the forger only\""));
+                folder.resolve("forged.conf"),
+                CONFIG.formatted(FORGED.port(), ", secret: \"known to the forger only\""));
         List<String> command = new ArrayList<>(List.of(wrapper));
         Collections.addAll(command, "bash", "-p", "-c", "echo; read line", "io.stanchion.node.Main");
         Collections.addAll(command, "-c", own.toString(), "-l", file.toString());

@@ -72,8 +72,7 @@ final class TestCluster implements AutoCloseable {
         return start(size, topSettings, streamingSettings, List.of());
     }
 
-    static TestCluster start(
-            int size, String topSettings, List<String> streamingSettings, List<String> clusterSettings)
+    static TestCluster start(int size, String topSettings, List<String> streamingSettings, List<String> clusterSettings)
             throws IOException {
         Path folder = Files.createTempDirectory("stanchion-it-");
         TestCluster cluster = new TestCluster(folder, size, topSettings, streamingSettings, clusterSettings);
