@@ -77,7 +77,7 @@ public final class Authorities extends X509ExtendedTrustManager {
             if (objection.isEmpty()) {
                 usable.add(authority);
             } else if (Stream.of(chain).anyMatch(link -> name.equals(link.getIssuerX500Principal()))) {
-                // Any stranger can choose the name of an intermediate certificate, so it is not logged.
+                // Any client can choose the name of an intermediate certificate, so it is not logged.
                 objections.add((all.contains(authority) ? "the authority " + name : "an intermediate certificate") + " "
                         + objection.get());
             }

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the unfinished TLS handshakes at one port, so that strangers cannot take all file descriptors. Thread-safe.
+ * Limits the unfinished TLS handshakes at one port, so that unauthenticated peers cannot take all file descriptors. Thread-safe.
  *
- * <p>A member cannot be told from a stranger before its handshake has ended. So at the limit a new connection is admitted, and the oldest handshake of
+ * <p>A member cannot be told from an attacker before its handshake has ended. So at the limit a new connection is admitted, and the oldest handshake of
  * the {@link ClientNetwork} that has most is closed. Authenticated connections do not count, and are never closed.
  */
 public final class ConnectionQuota implements TransportSettings.Quota {
