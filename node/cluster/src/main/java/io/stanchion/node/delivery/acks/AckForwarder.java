@@ -82,18 +82,30 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, AckSource
         if (leader.equals(nodeId)) {
             return leadership.get().execute(task);
         }
-        return !leader.isEmpty() && peers.execute(leader, task);
+        if (leader.isEmpty()) {
+            return peers.connected().stream().anyMatch(peerId -> peers.execute(peerId, task));
+        }
+        return peers.execute(leader, task);
     }
 
+    /**
+     * If Raft knows no leader, every peer gets the frame, and those that do not lead drop it. A node whose Raft connections are cut may still
+     * receive a leader's deliveries over the mesh. Without the acks, the leader would redeliver them, or make dead letters of them.
+     */
     @Override
     public void send(AcksFrame frame) {
-        sendTo(leaderId.get(), frame);
+        String leader = leaderId.get();
+        if (leader.isEmpty()) {
+            peers.connected().forEach(peerId -> sendTo(peerId, frame));
+        } else {
+            sendTo(leader, frame);
+        }
     }
 
     private void sendTo(String leader, AcksFrame frame) {
         if (leader.equals(nodeId)) {
             leadership.get().onAcks(nodeId, frame);
-        } else if (!leader.isEmpty()) {
+        } else {
             peers.send(leader, MeshFrame.newBuilder().setAcks(frame).build());
         }
     }

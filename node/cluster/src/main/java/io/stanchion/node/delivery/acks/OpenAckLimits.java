@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the acks that are not in a frame yet. They accumulate only while there is no leader. Once half of a limit is used, users are
+ * Limits the acks that are not in a frame yet. They accumulate only while no leader commits acks. Once half of a limit is used, users are
  * counted too, and each may add another quarter. So one user cannot displace the acks of the others. Not thread-safe.
  */
 final class OpenAckLimits {
@@ -47,7 +47,7 @@ final class OpenAckLimits {
      * @param newInbox the ack inbox, if this is its first ack
      */
     boolean tryAdd(String user, @Nullable String newInbox) {
-        int inboxBytes = newInbox == null ? 0 : INBOX_BYTES + 2 * newInbox.length();
+        int inboxBytes = newInbox == null ? 0 : bytesOfInbox(newInbox);
         if (!total.hasRoom(inboxBytes, 1)) {
             return false;
         }
@@ -60,6 +60,10 @@ final class OpenAckLimits {
         }
         total.add(inboxBytes);
         return true;
+    }
+
+    static int bytesOfInbox(String inbox) {
+        return INBOX_BYTES + 2 * inbox.length();
     }
 
     void reset() {

@@ -25,6 +25,12 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     /** A leader records acks within 50 ms and a commit. After this time the frame was probably lost. */
     private static final long TIMEOUT_NANOS = 500_000_000L;
 
+    /** While the kept frames take more heap, acks stay open, where they are merged and {@link OpenAckLimits limited}. */
+    static final int KEPT_BYTES_MAX = 8 << 20;
+
+    /** The heap that a kept frame takes besides its acks. */
+    private static final int FRAME_BYTES = 256;
+
     private final LeaderPath path;
     private final PrefetchBuffers prefetchBuffers;
     private final LongSupplier nanoTime;
@@ -35,17 +41,26 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private Map<String, AckRanges> open = new HashMap<>();
     private final OpenAckLimits limits = new OpenAckLimits();
     private final TreeMap<Long, Sent> kept = new TreeMap<>();
+    private long keptBytes;
     private long nextNumber;
     private boolean isFlushing;
     private boolean isFlushPlanned;
 
-    private record Sent(AcksFrame frame, long nanos) {}
+    private record Sent(AcksFrame frame, long nanos) {
+        long bytes() {
+            long bytes = FRAME_BYTES;
+            for (AckProto ack : frame.getAcksList()) {
+                bytes += OpenAckLimits.bytesOfInbox(ack.getAckInbox()) + (long) Long.BYTES * ack.getRangesCount();
+            }
+            return bytes;
+        }
+    }
 
     /** The path to the current leader. */
     public interface LeaderPath {
         /**
-         * Runs a task on a thread that sends to the leader, so that more acks can join the frame meanwhile. Returns false if no leader is
-         * known or connected; the task is dropped then.
+         * Runs a task on a thread that sends to the leader, so that more acks can join the frame meanwhile. Returns false if no node that
+         * may lead is connected; the task is dropped then.
          */
         boolean execute(Runnable task);
 
@@ -82,7 +97,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         try {
             AckRanges fold = open.get(ackInbox);
             if (!limits.tryAdd(user, fold == null ? ackInbox : null)) {
-                return; // there is no leader; the message will be redelivered
+                return; // no leader commits acks; the message will be redelivered
             }
             if (fold == null) {
                 fold = new AckRanges(ackInbox);
@@ -189,7 +204,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         lock.lock();
         try {
             isFlushing = false;
-            if (!open.isEmpty()) {
+            if (!open.isEmpty() && keptBytes < KEPT_BYTES_MAX) {
                 path.send(close(0));
             }
         } finally {
@@ -204,7 +219,9 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         open = new HashMap<>();
         limits.reset();
         AcksFrame closed = frame.build();
-        kept.put(closed.getNumber(), new Sent(closed, nanoTime.getAsLong()));
+        Sent sent = new Sent(closed, nanoTime.getAsLong());
+        kept.put(closed.getNumber(), sent);
+        keptBytes += sent.bytes();
         return closed;
     }
 
@@ -225,7 +242,10 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     public void forget(Collection<Long> numbers) {
         lock.lock();
         try {
-            numbers.forEach(kept::remove);
+            for (Long number : numbers) {
+                Sent committed = kept.remove(number);
+                keptBytes -= committed == null ? 0 : committed.bytes();
+            }
         } finally {
             lock.unlock();
         }

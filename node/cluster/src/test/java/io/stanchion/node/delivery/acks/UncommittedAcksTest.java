@@ -78,6 +78,24 @@ class UncommittedAcksTest {
     }
 
     @Test
+    void shouldLimitTheFramesThatNoLeaderCommitsAndSendTheOtherAcksAfterACommit() {
+        int acks = 50_000;
+        for (int sequence = 1; sequence <= acks; sequence++) {
+            book.ack(INBOX, sequence, "");
+            runTasks();
+        }
+        int frames = sent.size();
+        assertThat(frames).isLessThan(UncommittedAcks.KEPT_BYTES_MAX / 256);
+
+        book.forget(sent.stream().map(AcksFrame::getNumber).toList());
+        book.resendOverdue();
+        runTasks();
+
+        assertThat(sent).hasSize(frames + 1);
+        assertThat(texts(sent.get(frames))).containsExactly(INBOX + ": " + List.of(frames + 1, acks - frames - 1));
+    }
+
+    @Test
     void shouldSendAllAcksOfAnEventLoopsTurnTogether() throws Exception {
         DefaultEventLoop loop = new DefaultEventLoop();
         try {
