@@ -91,7 +91,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                 mayDeliver,
                 settings.effectsMax());
         this.groupPrefetcher =
-                new GroupPrefetcher(buffers, new DeliveryPage(ports.reader()), runner::maySendAtOnce, counters, trace);
+                new GroupPrefetcher(buffers, new DeliveryPage(ports.reader()), runner, counters, trace);
         groupPrefetcher.setEnabled(settings.queueGroupPrefetch());
     }
 

@@ -152,6 +152,15 @@ final class DeliveryRunner {
                 && mayDeliver.getAsBoolean();
     }
 
+    /** Returns how much of {@code first..last} is in memory, {@code first - 1} if nothing is, and requests the rest from the disk. */
+    long loadAhead(Delivery to, long first, long last) {
+        long inMemory = reader.lastInMemory(to.channelId(), first, last);
+        if (inMemory < last) {
+            loader.load(to.subscription(), to.channelId(), inMemory + 1, last);
+        }
+        return inMemory;
+    }
+
     /** Resumes subscriptions whose connection is writable again. */
     void retryBackpressured() {
         for (var all = backpressured.entrySet().iterator(); all.hasNext(); ) {

@@ -14,7 +14,6 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,7 @@ final class GroupPrefetcher {
 
     private final RemoteBuffers remote;
     private final DeliveryPage page;
-    private final LongPredicate maySend;
+    private final DeliveryRunner runner;
     private final StanCounters counters;
     private final DeliveryTrace trace;
 
@@ -41,16 +40,15 @@ final class GroupPrefetcher {
 
     private record Held(long sequence, int bytes) {}
 
-    /** @param maySend whether a subscription can be sent messages at this moment, without overtaking others */
     GroupPrefetcher(
             RemoteBuffers remote,
             DeliveryPage page,
-            LongPredicate maySend,
+            DeliveryRunner runner,
             StanCounters counters,
             DeliveryTrace trace) {
         this.remote = remote;
         this.page = page;
-        this.maySend = maySend;
+        this.runner = runner;
         this.counters = counters;
         this.trace = trace;
     }
@@ -100,14 +98,18 @@ final class GroupPrefetcher {
             if (to == null
                     || !to.mayGrow()
                     || to.size() >= RemoteBuffers.FRAME_BYTES_MAX
-                    || !maySend.test(member.subscription())) {
+                    || !runner.maySendAtOnce(member.subscription())) {
                 return first - 1;
             }
-            page.load(member, first, Math.min(last, first + pageMessages - 1));
+            long inMemory = runner.loadAhead(member, first, last);
+            if (inMemory < first) {
+                return first - 1;
+            }
+            page.load(member, first, Math.min(inMemory, first + pageMessages - 1));
             boolean isUsable =
                     page.count() > 0 && page.sequence(0) == first && page.bytes(1) <= RemoteBuffers.FRAME_BYTES_MAX;
             // Another node may have been elected while the page was read.
-            if (!isUsable || !maySend.test(member.subscription())) {
+            if (!isUsable || !runner.maySendAtOnce(member.subscription())) {
                 pageMessages = 1;
                 return first - 1;
             }
@@ -131,7 +133,7 @@ final class GroupPrefetcher {
 
         @Override
         public boolean tryRelease(long last) {
-            if (target == null || !maySend.test(member.subscription())) {
+            if (target == null || !runner.maySendAtOnce(member.subscription())) {
                 return false;
             }
             target.send(target.newFrame().setDeliverUntil(last));

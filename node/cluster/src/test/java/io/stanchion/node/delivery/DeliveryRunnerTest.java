@@ -13,6 +13,9 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.effect.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -139,6 +142,27 @@ class DeliveryRunnerTest {
         assertThat(replays)
                 .allSatisfy(replay -> assertThat(sequences(replay))
                         .isEqualTo(LongStream.rangeClosed(1, 100).boxed().toList()));
+    }
+
+    @Test
+    void shouldPrefetchForAQueueGroupOnlyWhatIsInMemoryAndLoadTheRest() {
+        leader.prefetchNode = "b";
+        for (int i = 1; i <= 100; i++) {
+            leader.store(i, "", "x");
+        }
+        leader.disk.holds(3, 100);
+        leader.subscribe("worker");
+        leader.perform(new Effect.TermBegun(0, List.of()));
+        leader.perform(new Effect.MemberChanged(
+                new ConsumerState(1, 9, "orders", 1, 100, "", "workers", 0, 4_096),
+                new MemberState(1, 1, "worker", "ack.1", 1, 30 * LeaderFixture.SECOND, true, false, null)));
+
+        leader.acknowledge(1, 1, 1, 1);
+
+        assertThat(leader.stocked).isNotEmpty();
+        assertThat(leader.reads).containsExactly("1..1", "2..2");
+        leader.disk.release();
+        leader.runUntil(() -> leader.disk.lastInMemory(3, 100) > 3);
     }
 
     @Test
