@@ -39,6 +39,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -391,6 +392,8 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
             if (machine.isSnapshotDue()) {
                 takeSnapshot();
             }
+        } else if (problem instanceof ServerNotReadyException) {
+            log.debug("no snapshot was taken: this node is catching up to join the group");
         } else if (problem != null) {
             log.warn("no snapshot was taken: {}", problem.toString());
         }

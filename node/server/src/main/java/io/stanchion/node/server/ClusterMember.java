@@ -213,7 +213,9 @@ final class ClusterMember {
     }
 
     private Runnable newQuorumMonitor() {
-        QuorumMonitor watch = new QuorumMonitor(config.cluster().nodeId(), this::members, links);
+        // The others refuse the links of a node that is being rebuilt, which says nothing about their majority.
+        QuorumMonitor watch = new QuorumMonitor(
+                config.cluster().nodeId(), () -> membership.isNonMember() ? List.of() : members(), links);
         return unlessClosing(watch::poll); // this node has left the cluster, so the other nodes are not missing
     }
 
