@@ -18,6 +18,7 @@ final class MachineHeader extends StoredRow {
     static final ByteString KEY = ByteString.copyFromUtf8("machine");
 
     long clockNanos;
+    long originNanos;
     long nextChannel = 1;
     long nextSubscription = 1;
     long nextSession = 1;
@@ -54,6 +55,7 @@ final class MachineHeader extends StoredRow {
 
     void restore(MachineRecord stored) {
         clockNanos = stored.getClockNanos();
+        originNanos = stored.getOriginNanos();
         nextChannel = stored.getNextChannel();
         nextSubscription = stored.getNextSubscription();
         nextSession = stored.getNextSession();
@@ -128,6 +130,7 @@ final class MachineHeader extends StoredRow {
     private MachineRecord.Builder record() {
         return MachineRecord.newBuilder()
                 .setClockNanos(clockNanos)
+                .setOriginNanos(originNanos)
                 .setNextChannel(nextChannel)
                 .setNextSubscription(nextSubscription)
                 .setNextSession(nextSession)

@@ -162,6 +162,7 @@ public final class MachineState {
             header.changed();
         }
         if (now != header.clockNanos) {
+            header.originNanos = header.clockNanos == 0 ? now : header.originNanos;
             header.clockNanos = now;
             header.changed();
         }
@@ -170,6 +171,11 @@ public final class MachineState {
 
     public long clockNanos() {
         return header.clockNanos;
+    }
+
+    /** The time of the first entry. It tells this log from the log of another cluster with the same ID. */
+    public long originNanos() {
+        return header.originNanos;
     }
 
     public ProducerState producerState(String gateway) {
@@ -452,7 +458,7 @@ public final class MachineState {
         return header;
     }
 
-    ChangeLog changeLog() {
+    public ChangeLog changeLog() {
         return changeLog;
     }
 

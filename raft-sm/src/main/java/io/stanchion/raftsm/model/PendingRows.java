@@ -124,6 +124,11 @@ final class PendingRows implements PendingMessages.Listener {
         }
 
         @Override
+        protected StoredRow aggregate() {
+            return subscription.consumer();
+        }
+
+        @Override
         protected Changes.Table table() {
             return Changes.Table.SUBSCRIPTIONS;
         }

@@ -260,6 +260,11 @@ public final class Subscription extends StoredRow {
     }
 
     @Override
+    protected StoredRow aggregate() {
+        return consumer;
+    }
+
+    @Override
     protected Changes.Table table() {
         return Changes.Table.SUBSCRIPTIONS;
     }

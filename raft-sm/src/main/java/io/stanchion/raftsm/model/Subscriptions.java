@@ -46,7 +46,7 @@ public final class Subscriptions {
         return consumers.get(id);
     }
 
-    Collection<Consumer> consumers() {
+    public Collection<Consumer> consumers() {
         return consumers.values();
     }
 

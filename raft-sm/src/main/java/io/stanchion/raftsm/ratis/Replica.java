@@ -43,6 +43,8 @@ final class Replica {
     /** Held while an entry changes the model. Fair, so that readers are not starved by a continuous stream of entries. */
     private final Lock changing = new ReentrantLock(true);
 
+    private final ChangeFeed feed;
+
     private volatile MachineTotals totals;
     private volatile long clockNanos;
     private volatile int featureLevel;
@@ -73,6 +75,7 @@ final class Replica {
                 failure -> onWriteFailure(setup.role(), isStopping.getAsBoolean(), failure));
         store.runs().keepForDelivery(mayDeliver);
         state = store.machine();
+        feed = new ChangeFeed(state, changing, position().index());
         totals = state.totals();
         clockNanos = state.clockNanos();
         featureLevel = state.featureLevel();
@@ -100,6 +103,7 @@ final class Replica {
     Applied apply(LogEntryProto entry, ByteString content) {
         BatchApplier.Result result = change(entry.getTerm(), entry.getIndex(), parse(content));
         store.applied(state, new LogPosition(entry.getTerm(), entry.getIndex()), content.size());
+        feed.onReadable(entry.getIndex());
         totals = state.totals();
         clockNanos = state.clockNanos();
         featureLevel = state.featureLevel();
@@ -112,6 +116,7 @@ final class Replica {
     private BatchApplier.Result change(long term, long index, Batch batch) {
         changing.lock();
         try {
+            feed.onChanged(index);
             return BatchApplier.apply(term, index, batch, state);
         } finally {
             changing.unlock();
@@ -139,6 +144,13 @@ final class Replica {
     /** Notes an entry without a command. Its position counts too, because the log may only be deleted up to the flushed position. */
     void skip(LogPosition position) {
         store.skipped(position);
+        changing.lock();
+        try {
+            feed.onChanged(position.index());
+        } finally {
+            changing.unlock();
+        }
+        feed.onReadable(position.index());
         count(position.index(), 0);
     }
 
@@ -224,6 +236,10 @@ final class Replica {
     /** After the last entry that was applied. May be called from any thread. */
     int featureLevel() {
         return featureLevel;
+    }
+
+    ChangeFeed feed() {
+        return feed;
     }
 
     RunStore runs() {

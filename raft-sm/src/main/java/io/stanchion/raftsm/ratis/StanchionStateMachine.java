@@ -424,6 +424,11 @@ public final class StanchionStateMachine extends BaseStateMachine {
         return new ReplicaMessages(() -> running().runs());
     }
 
+    /** The changes of the database that is open now. A leader keeps its database for the whole term. */
+    public ChangeFeed feed() {
+        return running().feed();
+    }
+
     /** The sequence of the first message of a channel that can be read here; {@link #lastMessage} + 1 if there is none. */
     public long firstMessage(long channelId) {
         return running().runs().first(channelId);

@@ -20,6 +20,7 @@ public record NodeConfig(
         StreamingConfig streaming,
         ClusterConfig cluster,
         Store store,
+        SqlConfig sql,
         Report report) {
 
     public List<String> effective() {
@@ -30,7 +31,9 @@ public record NodeConfig(
     public enum Store {
         FILE,
         /** In a temporary directory that does not outlive the process. */
-        MEMORY
+        MEMORY,
+        /** In a database. The data directory is a cache. */
+        SQL
     }
 
     /**

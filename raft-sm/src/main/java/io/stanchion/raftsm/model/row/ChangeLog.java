@@ -3,6 +3,7 @@ package io.stanchion.raftsm.model.row;
 import io.stanchion.raftsm.budget.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The rows that changed since the last drain, each once. A row that replaces a deleted one under the same key was created later and is
@@ -14,6 +15,17 @@ public final class ChangeLog {
     private final Fingerprint fingerprint = new Fingerprint();
     private final RollingDigest digest = new RollingDigest(fingerprint);
     private final MemoryBudget budget = new MemoryBudget();
+
+    private Consumer<StoredRow> observer = row -> {};
+
+    /** Reports each change from now on, as {@link StoredRow#aggregate} of its row. There is one observer. */
+    public void observe(Consumer<StoredRow> newObserver) {
+        observer = newObserver;
+    }
+
+    void onChanged(StoredRow row) {
+        observer.accept(row.aggregate());
+    }
 
     /** Every row is charged to it. */
     public MemoryBudget budget() {

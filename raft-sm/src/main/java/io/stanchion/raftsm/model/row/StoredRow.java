@@ -24,7 +24,13 @@ public abstract class StoredRow {
         return true;
     }
 
+    /** The object that this row is a part of, for an observer of changes; the row itself if it stands alone. */
+    protected StoredRow aggregate() {
+        return this;
+    }
+
     public final void changed() {
+        changeLog.onChanged(this);
         if (!listed && hasRow()) {
             listed = true;
             changeLog.list(this);

@@ -120,6 +120,10 @@ public final class BackupRestorer {
         if (config.store() == NodeConfig.Store.MEMORY) {
             throw new IOException("a node with store: memory starts without data; set store: file");
         }
+        if (config.store() == NodeConfig.Store.SQL) {
+            throw new IOException("a node with store: SQL takes its data from the database; restore with store: file,"
+                    + " and fill the database with \"stanchion export\"");
+        }
         if (backup.source().isEncrypted() != config.streaming().encryption().isOn()) {
             throw new IOException(
                     backup.source().isEncrypted()

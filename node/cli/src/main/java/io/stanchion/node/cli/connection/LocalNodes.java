@@ -92,11 +92,14 @@ final class LocalNodes {
         }
 
         private static Path directoryOf(long pid, NodeContact contact, TrustedUsers trusted) throws IOException {
-            return contact.store() == NodeConfig.Store.MEMORY
-                    ? MemoryStore.of(pid)
+            return switch (contact.store()) {
+                case FILE -> contact.directory();
+                case SQL -> MemoryStore.of(pid).filter(trusted::owns).orElse(contact.directory());
+                case MEMORY ->
+                    MemoryStore.of(pid)
                             .filter(trusted::owns)
-                            .orElseThrow(() -> new NoSuchFileException("the memory store of " + pid))
-                    : contact.directory();
+                            .orElseThrow(() -> new NoSuchFileException("the memory store of " + pid));
+            };
         }
 
         /** Whether this is the node at that address, or another one of its cluster. */

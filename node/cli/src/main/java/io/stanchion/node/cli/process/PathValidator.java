@@ -42,7 +42,7 @@ public final class PathValidator {
     }
 
     private static void checkData(NodeConfig config) throws IOException {
-        if (config.store() == NodeConfig.Store.MEMORY) {
+        if (config.store() != NodeConfig.Store.FILE) {
             return;
         }
         StreamingConfig streaming = config.streaming();

@@ -24,7 +24,6 @@ public final class UnsupportedSettings {
     private static final String MESH = "no effect here: the nodes in streaming.cluster.peers are linked automatically";
     private static final String NO_JETSTREAM =
             "JetStream is not supported; remove it, or run a nats-server beside this one";
-    private static final String NO_SQL = "SQL stores are not supported; remove it, and use store: file with a dir";
     private static final String NO_SYSLOG =
             "syslog is not supported; remove it, and let journald or a log collector read standard error or log_file";
 
@@ -258,12 +257,10 @@ public final class UnsupportedSettings {
     private static void sql() {
         Section in = Section.SQL_OPTIONS;
         ValueType<Long> number = ValueTypes.NUMBER;
-        String unused = "no effect here: there is no SQL store";
-        warn(in, "driver", ValueTypes.TEXT, unused, "sql_driver");
-        refuse(in, "source", ValueTypes.TEXT, whenSet(NO_SQL), "sql_source");
-        warn(in, "no_caching", ValueTypes.BOOL, unused, "sql_no_caching");
-        warn(in, "max_open_conns max_conns", number, unused, "sql_max_open_conns");
-        warn(in, "bulk_insert_limit", number, unused, "sql_bulk_insert_limit");
+        String committed = "no effect here: each message is committed before it is acknowledged or delivered";
+        warn(in, "no_caching", ValueTypes.BOOL, committed, "sql_no_caching");
+        warn(in, "max_open_conns max_conns", number, "no effect here: two connections are used", "sql_max_open_conns");
+        warn(in, "bulk_insert_limit", number, "no effect here: inserts are always batched", "sql_bulk_insert_limit");
     }
 
     private static Function<Boolean, String> on(String remark) {

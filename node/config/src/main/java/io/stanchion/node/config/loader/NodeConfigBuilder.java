@@ -29,12 +29,12 @@ import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.ExternalSettings;
 import io.stanchion.node.config.settings.LoginSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
-import io.stanchion.node.config.settings.ServerModes;
 import io.stanchion.node.config.settings.ServerTlsSettings;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
+import io.stanchion.node.config.settings.SqlSettings;
 import io.stanchion.node.config.settings.StoreLimitSettings;
 import io.stanchion.node.config.settings.WebSocketSettings;
 import io.stanchion.node.config.syntax.SourceLocation;
@@ -53,6 +53,10 @@ final class NodeConfigBuilder {
     static final String STANDALONE = ClusterConfig.STANDALONE_NODE_ID;
 
     private static final String DIRECTORY = "stanchion-data";
+
+    /** A cache is deleted when it is outdated, so it has a directory of its own. */
+    private static final String SQL_CACHE = "sql-cache";
+
     private static final String LOOPBACK = "127.0.0.1";
 
     private final SettingValues values;
@@ -77,6 +81,7 @@ final class NodeConfigBuilder {
                 streaming(),
                 cluster(),
                 store(),
+                SqlSettings.build(values),
                 report(configFiles));
     }
 
@@ -142,7 +147,7 @@ final class NodeConfigBuilder {
     }
 
     private Store store() {
-        return values.get(Settings.STORE).equals(ServerModes.MEMORY) ? Store.MEMORY : Store.FILE;
+        return Store.valueOf(values.get(Settings.STORE));
     }
 
     private RunFiles files() {
@@ -210,7 +215,7 @@ final class NodeConfigBuilder {
     private Path directory() {
         String given = values.get(Settings.DIR);
         if (!given.isEmpty()) {
-            return Path.of(given);
+            return SqlSettings.isStore(values) ? Path.of(given, SQL_CACHE) : Path.of(given);
         }
         Path ofCluster = Path.of(DIRECTORY, values.get(Settings.CLUSTER_ID));
         return isClustered() ? ofCluster.resolve(nodeId()) : ofCluster;
@@ -302,6 +307,12 @@ final class NodeConfigBuilder {
         if (values.isSet(ExternalSettings.NATS_SERVER)) {
             lines.add("  tls {");
             addSection(Section.STREAMING_TLS, "    ", lines);
+            lines.add("  }");
+        }
+        if (SqlSettings.build(values).isOn()) {
+            boolean isStore = SqlSettings.isStore(values);
+            lines.add(isStore ? "  sql_options {" : "  sql_mirror {");
+            addSection(isStore ? Section.SQL_OPTIONS : Section.SQL_MIRROR, "    ", lines);
             lines.add("  }");
         }
         lines.add("  store_limits {");

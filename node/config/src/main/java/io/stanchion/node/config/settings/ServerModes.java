@@ -14,6 +14,7 @@ import java.util.List;
 public final class ServerModes {
     static final String FILE = "FILE";
     public static final String MEMORY = "MEMORY";
+    static final String SQL = "SQL";
 
     public static final Setting<ConfigValue> NATS_CLUSTER =
             Setting.of(Section.TOP, "cluster", ValueTypes.ANYTHING, null, "");
@@ -24,7 +25,7 @@ public final class ServerModes {
     public static final Setting<Boolean> PARTITIONING =
             Setting.of(Section.STREAMING, "partitioning", ValueTypes.BOOL, false, "");
 
-    /** The Raft log size for a memory store, where the log competes with the messages for memory. */
+    /** The Raft log size for a memory store, where the log competes with the messages for memory, and for the cache of a database. */
     private static final long MEMORY_LOG_BYTES = 64L << 20;
 
     private final SettingValues values;
@@ -84,6 +85,7 @@ public final class ServerModes {
 
     public void check() {
         values.check(this::checkStore);
+        values.check(() -> SqlSettings.check(values, errors));
         values.check(() -> checkRoutes(NATS_CLUSTER, "cluster: ", "routes"));
         values.check(() -> checkRoutes(ROUTES, ""));
         values.check(() -> checkListener(NATS_CLUSTER, "cluster: "));
@@ -122,7 +124,7 @@ public final class ServerModes {
 
     private void checkStore() {
         SourceLocation location = values.locationOf(Settings.STORE);
-        if (isClustered() && !isFile()) {
+        if (isClustered() && values.get(Settings.STORE).equals(MEMORY)) {
             errors.add(
                     location,
                     "stan: clustering mode not supported with MEMORY store type; set store to FILE, and a dir");

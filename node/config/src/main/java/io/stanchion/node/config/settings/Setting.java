@@ -33,6 +33,7 @@ public record Setting<T>(
         STORE_LIMITS("streaming.store_limits"),
         FILE_OPTIONS("streaming.file_options"),
         SQL_OPTIONS("streaming.sql_options"),
+        SQL_MIRROR("streaming.sql_mirror"),
         STREAMING_TLS("streaming.tls"),
         CLUSTER("streaming.cluster"),
         CLUSTER_TLS("streaming.cluster.tls");

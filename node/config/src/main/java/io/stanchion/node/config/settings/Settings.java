@@ -196,7 +196,7 @@ public final class Settings {
     public static final Setting<String> DIR =
             streaming("dir datastore", ValueTypes.TEXT, "", "directory for all data", "dir");
     public static final Setting<String> STORE = streaming(
-            "store store_type storetype st", ValueTypes.STORE, ServerModes.FILE, "FILE or MEMORY", "st", "store");
+            "store store_type storetype st", ValueTypes.STORE, ServerModes.FILE, "FILE, MEMORY or SQL", "st", "store");
     public static final Setting<String> DISCOVER_PREFIX =
             streaming("discover_prefix", ValueTypes.TEXT, "_STAN.discover", "subject of connect requests");
     public static final Setting<Duration> HB_INTERVAL = streaming(
@@ -302,6 +302,7 @@ public final class Settings {
     static {
         TABLE.addAll(ExternalSettings.ALL);
         TABLE.addAll(StoreLimitSettings.ALL);
+        TABLE.addAll(SqlSettings.ALL);
     }
 
     /** Only for tests, which cannot wait for seconds. Not documented. */
@@ -336,6 +337,8 @@ public final class Settings {
                             Section.SQL_OPTIONS,
                             "sql",
                             Section.SQL_OPTIONS,
+                            "sql_mirror",
+                            Section.SQL_MIRROR,
                             "cluster",
                             Section.CLUSTER,
                             "tls",

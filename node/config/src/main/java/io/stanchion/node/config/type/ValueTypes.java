@@ -183,12 +183,9 @@ public final class ValueTypes {
         private static String known(String text, String refusal) throws InvalidValueException {
             String type = text.toUpperCase(Locale.ROOT);
             return switch (type) {
-                case "FILE", "MEMORY" -> type;
-                case "SQL" ->
-                    throw new InvalidValueException(
-                            "SQL stores are not supported; write FILE and a dir: each node has its own database");
+                case "FILE", "MEMORY", "SQL" -> type;
                 default ->
-                    throw new InvalidValueException(refusal + Secret.withoutLogin(text) + "; write FILE or MEMORY");
+                    throw new InvalidValueException(refusal + Secret.withoutLogin(text) + "; write FILE, MEMORY or SQL");
             };
         }
     }
