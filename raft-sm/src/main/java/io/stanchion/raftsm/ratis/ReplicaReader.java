@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the model between two entries, in short steps so that apply never waits for long. Concurrent readers run one
  * step at a time. Results are empty while no replica is open.
  */
-final class ReplicaReader implements ReplicaView {
+public final class ReplicaReader implements ReplicaView {
     private static final int STEP = 500;
 
     private final Supplier<@Nullable Replica> replica;
@@ -39,6 +39,11 @@ final class ReplicaReader implements ReplicaView {
 
     ReplicaReader(Supplier<@Nullable Replica> replica) {
         this.replica = replica;
+    }
+
+    /** The view of a process that has not opened a replica: nothing is stored. */
+    public static ReplicaView empty() {
+        return new ReplicaReader(() -> null);
     }
 
     @Override

@@ -22,6 +22,13 @@ public interface RoleListener {
     /** Called on leaders and followers, in log order, on the apply thread. */
     void onReplicaEvent(ReplicaEvent replicaEvent);
 
+    /**
+     * An entry is about to be appended, or to be applied. On a thread of Ratis, or on the apply thread.
+     *
+     * @throws RuntimeException if the directory belongs to another process by now
+     */
+    default void beforeWrite() {}
+
     /** The membership has changed. On the apply thread, or on a thread of Ratis. */
     void onMembersChanged();
 

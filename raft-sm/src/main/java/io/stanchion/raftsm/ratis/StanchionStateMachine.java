@@ -196,6 +196,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
      */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
+        setup.role().beforeWrite();
         if (transaction.getStateMachineContext() instanceof Proposal proposal) {
             clock.begin(appliedClockNanos());
             proposal.stamp(clock.now());
@@ -210,6 +211,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
             return CompletableFuture.completedFuture(Message.EMPTY);
         }
         try {
+            setup.role().beforeWrite();
             long begin = System.nanoTime();
             Replica.Applied applied = running().apply(entry, content(transaction));
             applyDurations.add(System.nanoTime() - begin);

@@ -7,6 +7,9 @@ public interface NodeEvents {
     /** The node has failed and its state cannot be trusted. The process should exit without writing anything. */
     void onFault(String what, Throwable cause);
 
+    /** Another member of the fault-tolerance group is active, so the start waits. */
+    default void onStandby() {}
+
     /** The port for clients has opened. */
     void onOpen(ListenAddresses listeners);
 

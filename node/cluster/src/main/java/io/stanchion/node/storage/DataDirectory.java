@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * serve/     checkpoints that other nodes are copying
  * </pre>
  *
- * The files about corrupt data are described in {@link QuarantineDirectory}.
+ * The files about corrupt data are described in {@link QuarantineDirectory}, those of a fault-tolerance group in {@link SharedDirectoryLock}.
  */
 public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     /** The directory in which "stanchion restore" builds a data directory, before its parts are moved into place. */
@@ -158,7 +158,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         return Identity.read(root, "", "").owner().clusterId();
     }
 
-    private static void createWritable(Path root) throws DataDirectoryException {
+    static void createWritable(Path root) throws DataDirectoryException {
         Optional<String> refusal = OldServerStore.refusal(root.toFile());
         if (refusal.isPresent()) {
             throw new DataDirectoryException(refusal.get());
@@ -192,7 +192,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     }
 
     private static boolean isOwn(String name) {
-        return OWN_FILES.contains(name) || QuarantineDirectory.isOwn(name);
+        return OWN_FILES.contains(name) || QuarantineDirectory.isOwn(name) || SharedDirectoryLock.isOwn(name);
     }
 
     static boolean isFilled(Path directory) throws IOException {

@@ -55,7 +55,8 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    private static @Nullable DirectoryLock tryTake(Path path) throws IOException {
+    /** Null if the file is locked. */
+    static @Nullable DirectoryLock tryTake(Path path) throws IOException {
         synchronized (held) {
             if (Files.exists(path) && held.containsKey(keyOf(path))) {
                 return null;

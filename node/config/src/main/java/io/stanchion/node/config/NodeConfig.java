@@ -19,6 +19,7 @@ public record NodeConfig(
         LameDuck lameDuck,
         StreamingConfig streaming,
         ClusterConfig cluster,
+        FaultToleranceConfig faultTolerance,
         Store store,
         Report report) {
 

@@ -12,6 +12,7 @@ import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
+import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
@@ -85,6 +86,11 @@ class HealthyNode implements NodeView {
     @Override
     public String leader() {
         return "a";
+    }
+
+    @Override
+    public FaultToleranceStatus faultTolerance() {
+        return FaultToleranceStatus.OFF;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
+import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
@@ -56,6 +57,11 @@ public final class PopulatedNode implements NodeView {
     @Override
     public String leader() {
         return "";
+    }
+
+    @Override
+    public FaultToleranceStatus faultTolerance() {
+        return FaultToleranceStatus.OFF;
     }
 
     @Override

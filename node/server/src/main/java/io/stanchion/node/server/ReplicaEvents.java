@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class ReplicaEvents implements RoleListener {
     private final List<RoleObserver> roleWatchers = new CopyOnWriteArrayList<>();
     private final List<DataObserver> dataWatchers = new CopyOnWriteArrayList<>();
+    private final Runnable writeGuard;
 
     /** Receives leadership changes and the effects that the leader must perform. The threads are those of {@link RoleListener}. */
     interface RoleObserver {
@@ -43,6 +44,11 @@ final class ReplicaEvents implements RoleListener {
         void onCorruption(String what, Throwable cause);
 
         void onFault(String what, Throwable cause);
+    }
+
+    /** @param writeGuard see {@link RoleListener#beforeWrite} */
+    ReplicaEvents(Runnable writeGuard) {
+        this.writeGuard = writeGuard;
     }
 
     void register(RoleObserver watcher) {
@@ -76,6 +82,11 @@ final class ReplicaEvents implements RoleListener {
     @Override
     public void onReplicaEvent(ReplicaEvent replicaEvent) {
         dataWatchers.forEach(watcher -> watcher.onReplicaEvent(replicaEvent));
+    }
+
+    @Override
+    public void beforeWrite() {
+        writeGuard.run();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.node.server.external.ClientAccess;
+import io.stanchion.node.server.ft.Activation;
 import io.stanchion.raftsm.effect.Effect;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,6 +50,7 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
         if (lines.isClustered()) {
             log.info("STREAM: finished leader promotion actions");
         }
+        lines.onRole(Activation.ACTIVE_LINE);
         isPromoted = true;
         notifyReady();
     }
@@ -87,6 +89,7 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
         leadership.onNotLeader();
         if (wasLeading) {
             log.info("STREAM: finished leader stepdown actions");
+            lines.onRole(Activation.STANDBY_LINE);
         }
     }
 

@@ -14,6 +14,7 @@ import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
+import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.storage.DirectorySize;
@@ -30,6 +31,7 @@ record RunningNodeView(
         ClusterMember member,
         ClientServices clients,
         ClusterLinks links,
+        FaultTolerance group,
         DirectorySize raftLogSize,
         Supplier<Instant> configLoaded)
         implements NodeView {
@@ -56,6 +58,11 @@ record RunningNodeView(
     @Override
     public String leader() {
         return local.raft().leader();
+    }
+
+    @Override
+    public FaultToleranceStatus faultTolerance() {
+        return group.status(local.raft().isLeader());
     }
 
     @Override

@@ -47,6 +47,7 @@ public final class StanchionNode implements AutoCloseable {
     private final NodeConfig config;
     private final CloseStack closeStack;
     private final StartupBanner lines;
+    private final FaultTolerance group;
     private final NodeStorage storage;
     private final ClusterLinks links;
     private final ScheduledExecutorService timers;
@@ -61,7 +62,7 @@ public final class StanchionNode implements AutoCloseable {
     private final NodeEvents events;
 
     /**
-     * Builds and starts a node. Blocks until it is a member of its cluster, without a time limit. The client port may open later, which
+     * Builds and starts a node. Blocks until it is a member of its cluster, or the active server of its group, without a time limit. The client port may open later, which
      * {@link NodeEvents#onOpen} reports. If the start fails, all components are closed before the exception is thrown.
      *
      * @param events receives each event at most once
@@ -89,10 +90,11 @@ public final class StanchionNode implements AutoCloseable {
         this.config = config;
         this.events = events;
         this.closeStack = closeStack;
+        this.group = FaultTolerance.awaitTurn(config, streamingId, events, closeStack);
         this.storage = NodeStorage.open(config, closeStack);
         this.timers = newTimers(closeStack);
         Accounts accounts = new Accounts(config.accounts().system());
-        ReplicaEvents reports = new ReplicaEvents();
+        ReplicaEvents reports = new ReplicaEvents(group::guardWrite);
         this.links = new ClusterLinks(config, accounts, storage.data().incarnation());
 
         this.replica = LocalReplica.build(config, storage, links, reports, events, closeStack);
@@ -119,8 +121,10 @@ public final class StanchionNode implements AutoCloseable {
                 member,
                 clients,
                 links,
+                group,
                 new DirectorySize(storage.data().raft()),
                 () -> configLoaded);
+        group.handOverTo(clients.gateway());
         Pages pages = startMonitor(nodeInfo, view);
         this.monitorPort = pages.port();
         this.system = new SystemServices(nodeInfo, view, pages, Clock.systemUTC());

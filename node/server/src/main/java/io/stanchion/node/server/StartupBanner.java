@@ -2,6 +2,7 @@ package io.stanchion.node.server;
 
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeConfig.Store;
+import io.stanchion.node.server.ft.Activation;
 import io.stanchion.node.storage.DataDirectory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -38,7 +39,15 @@ final class StartupBanner {
                     "STREAM: Cluster Log Path: {}",
                     DataDirectory.logIn(config.streaming().directory()));
         }
+        onRole(Activation.STANDBY_LINE);
         log.info("STREAM: Recovering the state...");
+    }
+
+    /** A cluster with {@code ft_group} reports its leader as the active server, and the other nodes as standbys. */
+    void onRole(String line) {
+        if (isClustered() && config.faultTolerance().isOn()) {
+            log.info("{}", line);
+        }
     }
 
     /** Called when the replica has recovered. Only the first call has an effect. */

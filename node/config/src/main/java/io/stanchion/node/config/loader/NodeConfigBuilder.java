@@ -27,6 +27,7 @@ import io.stanchion.node.config.settings.AdminSettings;
 import io.stanchion.node.config.settings.ChannelSections;
 import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.ExternalSettings;
+import io.stanchion.node.config.settings.FaultToleranceSettings;
 import io.stanchion.node.config.settings.LoginSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
 import io.stanchion.node.config.settings.ServerModes;
@@ -76,6 +77,7 @@ final class NodeConfigBuilder {
                 lameDuck(),
                 streaming(),
                 cluster(),
+                FaultToleranceSettings.build(values),
                 store(),
                 report(configFiles));
     }

@@ -19,8 +19,6 @@ public final class ServerModes {
             Setting.of(Section.TOP, "cluster", ValueTypes.ANYTHING, null, "");
     public static final Setting<ConfigValue> ROUTES = flag("routes");
     public static final Setting<ConfigValue> NATS_CLUSTER_LISTEN = flag("cluster cluster_listen");
-    public static final Setting<String> FT_GROUP =
-            Setting.of(Section.STREAMING, "ft_group ft_group_name", ValueTypes.TEXT, "", "", "ft_group");
     public static final Setting<Boolean> PARTITIONING =
             Setting.of(Section.STREAMING, "partitioning", ValueTypes.BOOL, false, "");
 
@@ -48,7 +46,7 @@ public final class ServerModes {
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
     public static boolean mayRefuse(Setting<?> setting) {
-        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, FT_GROUP, PARTITIONING)
+        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, PARTITIONING)
                 .contains(setting);
     }
 
@@ -89,17 +87,8 @@ public final class ServerModes {
         values.check(() -> checkListener(NATS_CLUSTER, "cluster: "));
         values.check(() -> checkListener(ROUTES, ""));
         values.check(() -> checkListener(NATS_CLUSTER_LISTEN, ""));
-        values.check(this::checkFaultTolerance);
+        values.check(() -> FaultToleranceSettings.check(values, errors));
         values.check(this::checkPartitioning);
-    }
-
-    private void checkFaultTolerance() {
-        if (!values.get(FT_GROUP).isEmpty()) {
-            errors.add(
-                    values.locationOf(FT_GROUP),
-                    (isFile() ? "" : "ft: only FILE or SQL stores supported in FT mode; ")
-                            + "fault-tolerance groups are not supported; run three nodes with streaming.cluster.peers instead");
-        }
     }
 
     private void checkPartitioning() {
@@ -136,7 +125,7 @@ public final class ServerModes {
     /** Cluster nodes are connected anyway. A standalone server with routes would be cut off from the servers that they lead to. */
     private void checkRoutes(Setting<ConfigValue> setting, String key, String... links) {
         ConfigValue value = values.find(setting);
-        if (value != null && FeaturePredicate.asksFor(value, links) && !isClustered()) {
+        if (value != null && FeaturePredicate.asksFor(value, links) && !isClustered() && !FaultToleranceSettings.hasStandbys(values)) {
             errors.add(
                     values.locationOf(setting),
                     key + "routes to other NATS servers are not supported; remove them, list all nodes in"
@@ -147,7 +136,7 @@ public final class ServerModes {
     /** Sample configurations and images set a route port even if there are no other servers. */
     private void checkListener(Setting<ConfigValue> setting, String key) {
         ConfigValue value = values.find(setting);
-        if (value != null && !FeaturePredicate.isOff(value)) {
+        if (value != null && !FeaturePredicate.isOff(value) && !FaultToleranceSettings.usesRoutes(values)) {
             errors.warn(
                     values.locationOf(setting),
                     key

@@ -300,6 +300,7 @@ public final class Settings {
             "file_truncate_bad_eof");
 
     static {
+        TABLE.addAll(FaultToleranceSettings.ALL);
         TABLE.addAll(ExternalSettings.ALL);
         TABLE.addAll(StoreLimitSettings.ALL);
     }

@@ -48,7 +48,7 @@ final class ExporterMetrics {
         families.untyped("nss_server_channels", "Total channels", held, MachineTotals::channels);
         families.untyped("nss_server_subscriptions", "Total subscriptions", held, MachineTotals::subscriptions);
         families.untyped("nss_server_clients", "Total clients", held, MachineTotals::sessions);
-        families.gauge("nss_server_active", "Active server", counted, unused -> 0); // there is no fault tolerance mode
+        families.gauge("nss_server_active", "Active server", counted, unused -> node.faultTolerance().isActive() ? 1 : 0);
         Labels info = MetricFamilies.labels(
                 "server_id",
                 id,
@@ -59,7 +59,7 @@ final class ExporterMetrics {
                 "go_version",
                 ProcessStats.runtime(),
                 "state",
-                nodeInfo.streamingState(),
+                nodeInfo.streamingState(node.faultTolerance()),
                 "role",
                 role(),
                 "start_time",

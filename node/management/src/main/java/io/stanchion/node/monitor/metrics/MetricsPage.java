@@ -4,6 +4,7 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.monitor.page.Page;
@@ -64,6 +65,7 @@ public final class MetricsPage {
                 "Other members of the cluster",
                 () -> node.peers().size());
         gauge("stanchion_peers_connected", "Of these, the nodes connected in both directions", node::connectedPeers);
+        faultTolerance(node);
         gateway(node);
         streaming(node);
         process();
@@ -101,6 +103,13 @@ public final class MetricsPage {
                 "stanchion_digest_equal_age_seconds",
                 "Time since then, -1 if there was no comparison yet",
                 () -> node.comparison().equalAgeSeconds());
+    }
+
+    private void faultTolerance(NodeView node) {
+        if (node.faultTolerance().state() != FaultToleranceStatus.State.OFF) {
+            gauge("stanchion_ft_active", "1 on the active server of a fault-tolerance group, 0 on a standby", () -> node.faultTolerance().isActive() ? 1 : 0);
+            gauge("stanchion_ft_rivals", "1 if another server of the group is active on another store", () -> node.faultTolerance().hasRival() ? 1 : 0);
+        }
     }
 
     private void gateway(NodeView node) {

@@ -21,8 +21,12 @@ public record NodeInfo(
         int metricsMax,
         Instant start) {
     /** In the words of nats-streaming-server. */
-    public String streamingState() {
-        return isClustered ? "CLUSTERED" : "STANDALONE";
+    public String streamingState(FaultToleranceStatus faultTolerance) {
+        return switch (faultTolerance.state()) {
+            case ACTIVE -> "FT_ACTIVE";
+            case STANDBY -> "FT_STANDBY";
+            case OFF -> isClustered ? "CLUSTERED" : "STANDALONE";
+        };
     }
 
     /**

@@ -35,6 +35,8 @@ public interface NodeView {
     /** Empty if no leader is known. */
     String leader();
 
+    FaultToleranceStatus faultTolerance();
+
     long appliedIndex();
 
     /** Number of log entries that this node knows to be committed but has not applied yet. */

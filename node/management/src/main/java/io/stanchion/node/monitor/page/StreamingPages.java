@@ -65,9 +65,9 @@ public final class StreamingPages {
         return Page.text(Page.OK, "text/html", INDEX);
     }
 
-    /** Always "not active", because there is no fault tolerance mode. */
+    /** Status 200 on the active server of a fault-tolerance group, and 204 on any other server. */
     public Page faultTolerance() {
-        return new Page(Page.NO_CONTENT, "text/plain; charset=utf-8", "");
+        return new Page(node.faultTolerance().isActive() ? Page.OK : Page.NO_CONTENT, "text/plain; charset=utf-8", "");
     }
 
     /** The readiness probes of existing deployments request this page, so it does not wait for {@link JsonRecords} to load. */
@@ -77,7 +77,7 @@ public final class StreamingPages {
             json.writeStringField("server_id", nodeInfo.names().streamingId());
             json.writeStringField("version", nodeInfo.version());
             json.writeStringField("go", ProcessStats.runtime());
-            json.writeStringField("state", nodeInfo.streamingState());
+            json.writeStringField("state", nodeInfo.streamingState(node.faultTolerance()));
             if (nodeInfo.isClustered()) {
                 json.writeStringField("role", node.role());
                 json.writeStringField("node_id", nodeInfo.names().nodeId());

@@ -4,7 +4,7 @@ package io.stanchion.node.server.external;
 public final class ExternalFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    ExternalFailure(String reason) {
+    public ExternalFailure(String reason) {
         super(reason);
     }
 }

@@ -1,0 +1,104 @@
+package io.stanchion.node.server;
+
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.monitor.MonitorServer;
+import io.stanchion.node.monitor.page.FaultToleranceStatus;
+import io.stanchion.node.monitor.page.FaultToleranceStatus.State;
+import io.stanchion.node.monitor.page.NodeInfo;
+import io.stanchion.node.server.ft.Activation;
+import io.stanchion.node.server.lifecycle.CloseStack;
+import io.stanchion.proto.admin.AdminReply;
+import io.stanchion.proto.admin.Refused;
+import java.io.IOException;
+import java.time.Clock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fault-tolerance group of a node, if it has one. A standby has no node yet: it waits here, and serves only its monitoring port. When its
+ * turn comes, the node starts as it does after a crash.
+ */
+final class FaultTolerance {
+    private static final String STANDBY_MONITOR = "monitor of the standby";
+
+    private final boolean isOn;
+    private final CloseStack standbyMonitor = new CloseStack();
+
+    /** Null unless the members share a store. */
+    private final @Nullable Activation activation;
+
+    private FaultTolerance(boolean isOn, @Nullable Activation activation) {
+        this.isOn = isOn;
+        this.activation = activation;
+    }
+
+    /**
+     * Blocks until this process may open its store, without a time limit.
+     *
+     * @throws IOException if the store is unusable, or a port is taken
+     */
+    static FaultTolerance awaitTurn(NodeConfig config, String serverId, NodeEvents events, CloseStack closeStack)
+            throws IOException, InterruptedException {
+        if (!config.faultTolerance().hasStandbys()) {
+            return new FaultTolerance(config.faultTolerance().isOn(), null);
+        }
+        Activation activation = Activation.open(config, serverId, events, closeStack);
+        FaultTolerance group = new FaultTolerance(true, activation);
+        closeStack.add(STANDBY_MONITOR, group.standbyMonitor);
+        if (config.monitor().isOn()) {
+            group.startMonitor(config, serverId, activation);
+        }
+        activation.await();
+        return group;
+    }
+
+    private void startMonitor(NodeConfig config, String serverId, Activation waiting) throws IOException {
+        NatsServer gateway = standbyMonitor.add(
+                "gateway of the standby",
+                NatsServer.withoutClients(
+                        config.gateway(), new Accounts(config.accounts().system())));
+        NodeInfo nodeInfo = ComponentConfigs.nodeInfo(config, gateway, serverId);
+        NodeInfo.Monitor monitor = new NodeInfo.Monitor(
+                new NodeInfo.Address(config.monitor().host(), config.monitor().port()),
+                config.monitor().secure());
+        StandbyView view = new StandbyView(waiting, gateway, config.admin(), nodeInfo.start());
+        standbyMonitor.add(
+                STANDBY_MONITOR,
+                MonitorServer.start(
+                        monitor,
+                        nodeInfo,
+                        view,
+                        Clock.systemUTC(),
+                        request -> AdminReply.newBuilder()
+                                .setRefused(Refused.UNAVAILABLE)
+                                .setRefusal(waiting.notServingReason())
+                                .build()));
+    }
+
+    /** Frees the monitoring port for the node, and lets its gateway tell clients where the standbys are. */
+    void handOverTo(NatsServer gateway) {
+        if (activation != null) {
+            standbyMonitor.close();
+            activation.advertiseStandbys(gateway::advertise);
+        }
+    }
+
+    /** Throws if another process has taken over the store. Any thread. */
+    void guardWrite() {
+        if (activation != null) {
+            activation.guardWrite();
+        }
+    }
+
+    /** Any thread. */
+    FaultToleranceStatus status(boolean isLeader) {
+        if (activation != null) {
+            return activation.status();
+        }
+        return isOn
+                ? new FaultToleranceStatus(isLeader ? State.ACTIVE : State.STANDBY, false)
+                : FaultToleranceStatus.OFF;
+    }
+}

@@ -1,0 +1,196 @@
+package io.stanchion.node.server;
+
+import io.stanchion.gateway.connection.ConnectionDirectory;
+import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.net.WebSocketConfig;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.config.AdminConfig;
+import io.stanchion.node.digest.ComparisonStatus;
+import io.stanchion.node.monitor.page.FaultToleranceStatus;
+import io.stanchion.node.monitor.page.NodeView;
+import io.stanchion.node.peer.PeerStatus;
+import io.stanchion.node.server.ft.Activation;
+import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.ratis.ReplicaReader;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The view that monitoring has of a standby: a server without clients that has not opened its store.
+ *
+ * @param server a gateway without a port, for the configured limits and certificates
+ */
+record StandbyView(Activation activation, NatsServer server, AdminConfig admin, Instant configLoadTime) implements NodeView {
+    @Override
+    public String notReadyReason() {
+        return activation.notServingReason();
+    }
+
+    @Override
+    public String closedReason() {
+        return activation.notServingReason();
+    }
+
+    @Override
+    public String outdatedReason() {
+        return activation.notServingReason();
+    }
+
+    @Override
+    public String role() {
+        return "Follower";
+    }
+
+    @Override
+    public String leader() {
+        return "";
+    }
+
+    @Override
+    public FaultToleranceStatus faultTolerance() {
+        return activation.status();
+    }
+
+    @Override
+    public long appliedIndex() {
+        return 0;
+    }
+
+    @Override
+    public long entriesBehind() {
+        return 0;
+    }
+
+    @Override
+    public long parkedBytes() {
+        return 0;
+    }
+
+    @Override
+    public long diskFreeBytes() {
+        return 0;
+    }
+
+    @Override
+    public long diskFreeMinBytes() {
+        return 0;
+    }
+
+    @Override
+    public boolean isDiskShort() {
+        return false;
+    }
+
+    @Override
+    public String quarantineReason() {
+        return "";
+    }
+
+    @Override
+    public ComparisonStatus comparison() {
+        return new ComparisonStatus(0, 0, 0, -1, "", "");
+    }
+
+    @Override
+    public long leaderChanges() {
+        return 0;
+    }
+
+    @Override
+    public long leadershipTransfers() {
+        return 0;
+    }
+
+    @Override
+    public long raftLogBytes() {
+        return 0;
+    }
+
+    @Override
+    public Instant lastBackup() {
+        return Instant.EPOCH;
+    }
+
+    @Override
+    public int connectedPeers() {
+        return 0;
+    }
+
+    @Override
+    public ClientAddresses clientAddresses() {
+        return ClientAddresses.NONE;
+    }
+
+    @Override
+    public WebSocketConfig webSocket() {
+        return server.webSocket();
+    }
+
+    @Override
+    public ReplicaView replica() {
+        return ReplicaReader.empty();
+    }
+
+    @Override
+    public Inventory inventory() {
+        throw new IllegalStateException("a standby has no consumers");
+    }
+
+    @Override
+    public GatewayMetrics gateway() {
+        return server.metrics();
+    }
+
+    @Override
+    public ConnectionDirectory connections() {
+        return server.connections();
+    }
+
+    @Override
+    public ConnectionLimits limits() {
+        return server.limits();
+    }
+
+    @Override
+    public int connectionsMax() {
+        return server.connectionsMax();
+    }
+
+    @Override
+    public Accounts accounts() {
+        return server.accounts();
+    }
+
+    @Override
+    public Authenticator authenticator() {
+        return server.authenticator();
+    }
+
+    @Override
+    public @Nullable ServerTls tls() {
+        return server.tls();
+    }
+
+    @Override
+    public @Nullable Instant peerCertificateExpiry() {
+        return null;
+    }
+
+    @Override
+    public List<PeerStatus> peers() {
+        return List.of();
+    }
+
+    @Override
+    public StanCounters streaming() {
+        return new StanCounters();
+    }
+}
