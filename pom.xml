@@ -64,11 +64,13 @@
     <jnats.version>2.26.4</jnats.version>
     <bouncycastle.version>2.73.11</bouncycastle.version>
     <corretto.cryptography.version>2.5.0</corretto.cryptography.version>
+    <postgresql.version>42.7.8</postgresql.version>
     <stan.version>2.2.3</stan.version>
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <mariadb.version>3.5.6</mariadb.version>
     <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>
 
@@ -102,6 +104,11 @@
       <dependency>
         <groupId>io.stanchion</groupId>
         <artifactId>node-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stanchion</groupId>
+        <artifactId>node-sql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -239,6 +246,25 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+        <exclusions>
+          <!-- Only annotations. -->
+          <exclusion>
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <!-- LGPL: for tests only, never in a release. -->
+        <version>${mariadb.version}</version>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>

@@ -17,6 +17,7 @@
   <modules>
     <module>config</module>
     <module>cluster</module>
+    <module>sql</module>
     <module>management</module>
     <module>server</module>
     <module>cli</module>

@@ -56,6 +56,17 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.stanchion</groupId>
+      <artifactId>node-sql</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.nats</groupId>
       <artifactId>java-nats-streaming</artifactId>
       <scope>test</scope>

@@ -18,6 +18,10 @@
       <groupId>io.stanchion</groupId>
       <artifactId>node-management</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.stanchion</groupId>
+      <artifactId>node-sql</artifactId>
+    </dependency>
     <!-- java-nats-streaming brings older versions of these two. Maven picks the nearest declaration, so they are repeated here. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -52,6 +52,14 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /** Sends SIGTERM and waits for the exit. SIGKILL follows after the timeout. */
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    public long pid() {
+        return process.pid();
+    }
+
     @Override
     public void close() throws IOException, InterruptedException {
         process.destroy();

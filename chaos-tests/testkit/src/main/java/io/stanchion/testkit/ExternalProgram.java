@@ -14,6 +14,7 @@ public enum ExternalProgram {
     /** Chrome comes first: on Ubuntu, {@code chromium} is a snap, which cannot read the temporary directory. */
     CHROMIUM("google-chrome", "chromium"),
     HELM("helm"),
+    MARIADB("mariadbd"),
     NATS_SERVER("nats-server"),
     NATS_STREAMING_SERVER("nats-streaming-server"),
     POSTGRES("postgres"),

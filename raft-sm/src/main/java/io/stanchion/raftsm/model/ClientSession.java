@@ -197,6 +197,11 @@ public final class ClientSession extends StoredRow {
 
     @Override
     protected ByteString value() {
+        return toRecord().toByteString();
+    }
+
+    /** The session as it is stored. */
+    public SessionRecord toRecord() {
         return SessionRecord.newBuilder()
                 .setNumber(number)
                 .setClientId(clientId)
@@ -213,7 +218,6 @@ public final class ClientSession extends StoredRow {
                 .setUser(login.user())
                 .setRestricted(login.isRestricted())
                 .addAllInboxPrefixes(inboxPrefixes)
-                .build()
-                .toByteString();
+                .build();
     }
 }

@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.importer.filestore;
 
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.StoredMessage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

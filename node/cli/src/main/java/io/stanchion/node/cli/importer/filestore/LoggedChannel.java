@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.importer.filestore;
 
-import io.stanchion.node.cli.importer.StoredDurable;
-import io.stanchion.node.cli.importer.UnacknowledgedMessages;
+import io.stanchion.node.oldstore.StoredDurable;
+import io.stanchion.node.oldstore.UnacknowledgedMessages;
 import io.stanchion.proto.filestore.ChannelSnapshot;
 import io.stanchion.proto.filestore.SentAndAcknowledged;
 import io.stanchion.proto.filestore.SubState;

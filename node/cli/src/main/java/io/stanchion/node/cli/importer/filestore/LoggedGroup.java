@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.importer.filestore;
 
-import io.stanchion.node.cli.importer.UnacknowledgedMessages;
+import io.stanchion.node.oldstore.UnacknowledgedMessages;
 import io.stanchion.proto.filestore.SentAndAcknowledged;
 import io.stanchion.proto.filestore.SubscriptionSnapshot;
 import java.util.HashMap;

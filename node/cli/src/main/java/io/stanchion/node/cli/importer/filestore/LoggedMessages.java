@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.importer.filestore;
 
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.PayloadCipher;
+import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.stan.MsgProto;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.importer.filestore;
 
-import io.stanchion.node.cli.importer.MessageBatch;
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.MessageBatch;
+import io.stanchion.node.oldstore.StoredMessage;
 import java.io.IOException;
 
 /**

@@ -1,8 +1,9 @@
 package io.stanchion.node.cli.importer.filestore;
 
-import io.stanchion.node.cli.importer.StoredDurable;
-import io.stanchion.node.cli.importer.StoredMessage;
 import io.stanchion.node.config.StreamingConfig;
+import io.stanchion.node.oldstore.PayloadCipher;
+import io.stanchion.node.oldstore.StoredDurable;
+import io.stanchion.node.oldstore.StoredMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.stanchion.node.cli.importer.filestore;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.node.cli.importer.filestore.RaftSnapshots.Snapshot;
+import io.stanchion.node.oldstore.PayloadCipher;
 import io.stanchion.proto.filestore.RaftOperation;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.importer.filestore;
 
-import io.stanchion.node.cli.importer.StoredDurable;
+import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.proto.filestore.ChannelSnapshot;
 import io.stanchion.proto.filestore.RaftOperation;
 import io.stanchion.proto.filestore.RaftSnapshot;

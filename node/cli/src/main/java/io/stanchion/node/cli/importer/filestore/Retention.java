@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.importer.filestore;
 
-import io.stanchion.node.cli.importer.StoredMessage;
 import io.stanchion.node.config.StreamingConfig;
+import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import java.io.IOException;
 import java.util.Comparator;

@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.importer.filestore;
 
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.PayloadCipher;
+import io.stanchion.node.oldstore.StoredMessage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

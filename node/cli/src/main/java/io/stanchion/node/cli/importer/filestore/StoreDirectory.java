@@ -2,7 +2,7 @@ package io.stanchion.node.cli.importer.filestore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.node.cli.importer.StoredDurable;
+import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.proto.filestore.ClientDelete;
 import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.ServerInfo;

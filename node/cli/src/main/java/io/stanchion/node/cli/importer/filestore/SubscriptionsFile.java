@@ -2,8 +2,8 @@ package io.stanchion.node.cli.importer.filestore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.node.cli.importer.StoredDurable;
-import io.stanchion.node.cli.importer.UnacknowledgedMessages;
+import io.stanchion.node.oldstore.StoredDurable;
+import io.stanchion.node.oldstore.UnacknowledgedMessages;
 import io.stanchion.proto.filestore.SubState;
 import io.stanchion.proto.filestore.SubStateDelete;
 import io.stanchion.proto.filestore.SubStateUpdate;

@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.importer.live;
 
-import io.stanchion.node.cli.importer.StoredDurable;
+import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import java.util.Collections;
 import java.util.List;

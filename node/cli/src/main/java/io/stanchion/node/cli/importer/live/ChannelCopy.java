@@ -1,9 +1,9 @@
 package io.stanchion.node.cli.importer.live;
 
 import io.stanchion.node.cli.importer.ImportBatcher;
-import io.stanchion.node.cli.importer.MessageBatch;
-import io.stanchion.node.cli.importer.StoredMessage;
 import io.stanchion.node.cli.importer.filestore.ChannelMessages;
+import io.stanchion.node.oldstore.MessageBatch;
+import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.CommandProto;

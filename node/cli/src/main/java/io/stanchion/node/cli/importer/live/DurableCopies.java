@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.importer.live;
 
 import io.stanchion.node.cli.importer.ImportBatcher;
-import io.stanchion.node.cli.importer.StoredDurable;
+import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.CommandProto;

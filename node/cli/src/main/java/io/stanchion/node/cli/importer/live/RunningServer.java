@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.importer.live;
 
 import io.stanchion.gateway.external.ExternalNatsConfig;
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.StoredMessage;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;

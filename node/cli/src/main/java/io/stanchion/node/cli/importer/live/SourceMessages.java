@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.importer.live;
 
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.StoredMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

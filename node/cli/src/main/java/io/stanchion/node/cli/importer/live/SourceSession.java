@@ -11,7 +11,7 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.external.ExternalNatsConfig;
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.stan.CloseRequest;
 import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.proto.stan.ConnectResponse;

@@ -1,6 +1,5 @@
 package io.stanchion.node.cli.importer.verify;
 
-import io.stanchion.node.cli.importer.StoredDurable;
 import io.stanchion.node.cli.importer.TargetReader;
 import io.stanchion.node.cli.importer.filestore.ChannelMessages;
 import io.stanchion.node.cli.importer.filestore.CorruptFileException;
@@ -10,6 +9,7 @@ import io.stanchion.node.cli.importer.live.AckFloor;
 import io.stanchion.node.cli.importer.live.RunningServer;
 import io.stanchion.node.cli.importer.live.SourceChannel;
 import io.stanchion.node.cli.importer.live.SourceDurable;
+import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;

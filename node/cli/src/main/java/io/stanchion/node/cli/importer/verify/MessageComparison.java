@@ -2,8 +2,8 @@ package io.stanchion.node.cli.importer.verify;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.stanchion.node.cli.importer.StoredMessage;
 import io.stanchion.node.cli.importer.TargetReader;
+import io.stanchion.node.oldstore.StoredMessage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayDeque;

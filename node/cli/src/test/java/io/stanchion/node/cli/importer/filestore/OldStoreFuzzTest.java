@@ -2,7 +2,7 @@ package io.stanchion.node.cli.importer.filestore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.testkit.FuzzTarget;
 import java.io.IOException;
 import java.nio.ByteBuffer;

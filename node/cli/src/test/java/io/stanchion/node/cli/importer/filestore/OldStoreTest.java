@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.node.cli.importer.StoreWriter;
-import io.stanchion.node.cli.importer.StoredDurable;
-import io.stanchion.node.cli.importer.StoredMessage;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.oldstore.StoredDurable;
+import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.SubState;
 import io.stanchion.proto.filestore.SubStateDelete;

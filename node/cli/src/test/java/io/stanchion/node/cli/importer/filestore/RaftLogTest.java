@@ -3,7 +3,7 @@ package io.stanchion.node.cli.importer.filestore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stanchion.node.cli.importer.StoredDurable;
+import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.testkit.SeededTest;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.stanchion.node.cli.importer.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.stanchion.node.cli.importer.StoredDurable;
+import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.ConsumerName;
 import java.io.IOException;

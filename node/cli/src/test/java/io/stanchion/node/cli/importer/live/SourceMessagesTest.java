@@ -3,7 +3,7 @@ package io.stanchion.node.cli.importer.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.StoredMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.stanchion.node.cli.importer;
+package io.stanchion.node.oldstore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;

@@ -1,4 +1,4 @@
-package io.stanchion.node.cli.importer;
+package io.stanchion.node.oldstore;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
@@ -75,7 +75,7 @@ public final class StoredMessage {
     }
 
     /** Bytes of a subject; none as a rule. */
-    byte[] reply() {
+    public byte[] reply() {
         return reply;
     }
 

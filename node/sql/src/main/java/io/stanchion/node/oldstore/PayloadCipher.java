@@ -1,8 +1,9 @@
-package io.stanchion.node.cli.importer.filestore;
+package io.stanchion.node.oldstore;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -10,17 +11,18 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Decrypts the payloads of a channel. An encrypted payload is a code for the cipher (1 byte), a nonce (12), and the ciphertext with its
+ * Encrypts and decrypts the payloads of a channel. An encrypted payload is a code for the cipher (1 byte), a nonce (12), and the ciphertext with its
  * tag (16). A payload that begins with another byte was stored before encryption was turned on.
  */
-final class PayloadCipher {
+public final class PayloadCipher {
     private static final int AES = 1;
     private static final int CHACHA = 2;
     private static final int NONCE_LENGTH = 12;
     private static final int TAG_LENGTH = 16;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** How much longer encryption makes a payload. */
-    static final int OVERHEAD = 1 + NONCE_LENGTH + TAG_LENGTH;
+    public static final int OVERHEAD = 1 + NONCE_LENGTH + TAG_LENGTH;
 
     private final byte[] key;
 
@@ -28,12 +30,12 @@ final class PayloadCipher {
         this.key = key;
     }
 
-    static PayloadCipher ofChannel(String passphrase, String channel) {
+    public static PayloadCipher ofChannel(String passphrase, String channel) {
         return new PayloadCipher(keyOf(passphrase, channel));
     }
 
     /** The operations in a Raft log are encrypted in the same way as payloads. */
-    static PayloadCipher ofRaftLog(String passphrase) {
+    public static PayloadCipher ofRaftLog(String passphrase) {
         return new PayloadCipher(sha256(passphrase.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -61,28 +63,49 @@ final class PayloadCipher {
     }
 
     /** Whether a payload may be encrypted. Others are certainly not. */
-    static boolean looksEncrypted(byte[] payload) {
+    public static boolean looksEncrypted(byte[] payload) {
         return payload.length >= OVERHEAD && (payload[0] == AES || payload[0] == CHACHA);
     }
 
     /** @throws GeneralSecurityException if the key is wrong, or the payload is not what was encrypted */
-    byte[] decrypt(byte[] payload) throws GeneralSecurityException {
+    public byte[] decrypt(byte[] payload) throws GeneralSecurityException {
         if (payload.length == 0 || (payload[0] != AES && payload[0] != CHACHA)) {
             return payload;
         }
         if (payload.length < OVERHEAD) {
             throw new GeneralSecurityException("too short to be encrypted");
         }
-        byte[] nonce = Arrays.copyOfRange(payload, 1, 1 + NONCE_LENGTH);
+        return cipher(Cipher.DECRYPT_MODE, payload).doFinal(payload, 1 + NONCE_LENGTH, payload.length - 1 - NONCE_LENGTH);
+    }
+
+    /** Encrypts with a random nonce. An empty payload stays empty, as in the old server. */
+    public byte[] encrypt(byte[] payload, boolean isChaCha) {
+        if (payload.length == 0) {
+            return payload;
+        }
+        byte[] header = new byte[1 + NONCE_LENGTH];
+        RANDOM.nextBytes(header);
+        header[0] = (byte) (isChaCha ? CHACHA : AES);
+        byte[] encrypted = Arrays.copyOf(header, OVERHEAD + payload.length);
+        try {
+            cipher(Cipher.ENCRYPT_MODE, header).doFinal(payload, 0, payload.length, encrypted, header.length);
+            return encrypted;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e); // every JVM supports both ciphers
+        }
+    }
+
+    /** @param header begins with the code of the cipher and the nonce */
+    private Cipher cipher(int mode, byte[] header) throws GeneralSecurityException {
+        byte[] nonce = Arrays.copyOfRange(header, 1, 1 + NONCE_LENGTH);
         Cipher cipher;
-        if (payload[0] == AES) {
+        if (header[0] == AES) {
             cipher = Cipher.getInstance("AES/GCM/NoPadding");
-            GCMParameterSpec parameters = new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, nonce);
-            cipher.init(Cipher.DECRYPT_MODE, new SecretKeySpec(key, "AES"), parameters);
+            cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, nonce));
         } else {
             cipher = Cipher.getInstance("ChaCha20-Poly1305");
-            cipher.init(Cipher.DECRYPT_MODE, new SecretKeySpec(key, "ChaCha20"), new IvParameterSpec(nonce));
+            cipher.init(mode, new SecretKeySpec(key, "ChaCha20"), new IvParameterSpec(nonce));
         }
-        return cipher.doFinal(payload, 1 + NONCE_LENGTH, payload.length - 1 - NONCE_LENGTH);
+        return cipher;
     }
 }

@@ -1,4 +1,4 @@
-package io.stanchion.node.cli.importer;
+package io.stanchion.node.oldstore;
 
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.CommandProto;

@@ -1,8 +1,9 @@
-package io.stanchion.node.cli.importer;
+package io.stanchion.node.oldstore;
 
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.pending.Span;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,6 +31,18 @@ public final class UnacknowledgedMessages {
 
     public void addAll(UnacknowledgedMessages others) {
         others.sequences.ranges().forEach(range -> add(range.first(), range.last()));
+    }
+
+    public void addAll(SequenceRanges others) {
+        for (int i = 0; i < others.ranges(); i++) {
+            add(others.first(i), others.last(i));
+        }
+    }
+
+    public void addAll(Span others) {
+        for (long first = others.first(); first <= others.last(); first = others.ceiling(others.lastOfRun(first) + 1)) {
+            add(first, others.lastOfRun(first));
+        }
     }
 
     private void add(long first, long last) {

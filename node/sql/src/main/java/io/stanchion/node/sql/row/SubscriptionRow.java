@@ -1,0 +1,12 @@
+package io.stanchion.node.sql.row;
+
+import io.stanchion.proto.filestore.SubState;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+
+/**
+ * A row of the table Subscriptions, with its rows of SubsPending.
+ *
+ * @param state its ID is unique in the database. Its last sent must not exceed {@link ChannelRow#lastSequence}
+ * @param pending sent and not acknowledged
+ */
+public record SubscriptionRow(int channelId, SubState state, SequenceRanges pending) {}

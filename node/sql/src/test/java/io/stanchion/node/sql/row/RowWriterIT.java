@@ -1,0 +1,71 @@
+package io.stanchion.node.sql.row;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.Schema;
+import io.stanchion.node.sql.TestDatabase;
+import io.stanchion.proto.filestore.ClientInfo;
+import io.stanchion.proto.filestore.SubState;
+import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import java.sql.Connection;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class RowWriterIT {
+    private static final ChannelRow ORDERS = new ChannelRow(1, "orders", 5_000, Long.MAX_VALUE, 0, 0);
+
+    private static ByteString record(int bytes) {
+        return MsgProto.newBuilder().setData(ByteString.copyFrom(new byte[bytes])).build().toByteString();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldApplyChangesInOrderAndOnlyWithTheCommit(Dialect dialect) throws Exception {
+        TestDatabase database = TestDatabase.create(dialect).createOldSchema();
+        SubState durable = SubState.newBuilder().setId(7).setLastSent(5_000).build();
+        ClientInfo client = ClientInfo.newBuilder().setId("me").build();
+        try (Connection connection = database.sqlSource().connect();
+                RowWriter writer = new RowWriter(database.sqlSource(), connection, PayloadEncryption.NONE)) {
+            for (int round = 0; round < 2; round++) {
+                writer.putServerInfo("prod", "_STAN.discover");
+                writer.putChannels(List.of(ORDERS));
+                writer.putClients(List.of(client));
+                writer.putSubscriptions(List.of(new SubscriptionRow(1, durable, SequenceRanges.of(1, 5_000))));
+            }
+            for (int sequence = 1; sequence <= 5_000; sequence++) {
+                writer.addMessage(ORDERS, sequence, sequence, record(10));
+            }
+            writer.deleteMessagesBefore(1, 11);
+            writer.deleteMessagesAfter(1, 4_990);
+            writer.flush();
+            assertThat(database.count("Channels")).isZero();
+            connection.commit();
+
+            assertThat(database.count("Messages")).isEqualTo(4_980);
+            assertThat(database.count("SubsPending")).isEqualTo(3);
+            assertThat(database.count("Clients")).isOne();
+
+            writer.deleteChannel(1);
+            writer.deleteClients(List.of("me"));
+            writer.flush();
+            connection.commit();
+            assertThat(new Schema(database.sqlSource(), connection).isEmpty()).isTrue();
+        }
+    }
+
+    @Test
+    void shouldRefuseAMessageThatMySqlsBlobCannotHold() throws Exception {
+        TestDatabase database = TestDatabase.create(Dialect.MYSQL).createOldSchema();
+        try (Connection connection = database.sqlSource().connect();
+                RowWriter writer = new RowWriter(database.sqlSource(), connection, PayloadEncryption.NONE)) {
+            assertThatThrownBy(() -> writer.addMessage(ORDERS, 1, 1, record(65_535)))
+                    .hasMessageContainingAll("at most 65535", "LONGBLOB");
+        }
+    }
+}
