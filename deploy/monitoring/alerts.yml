@@ -258,3 +258,23 @@ groups:
           summary: >-
             {{ $value }} {{ $labels.of }} have no metrics of their own, so no alert can notice their problems.
             Set metrics_max to a larger value, and restart the nodes. "stanchion durables" always shows all.
+
+      - alert: StanchionSqlDatabaseDown
+        expr: max by (job) (stanchion_sql_up) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ $labels.job }} cannot write its SQL database. With store: SQL, publishes are refused; a mirror falls behind.
+            The log of the leader has the reason: look for "STREAM: sql".
+
+      - alert: StanchionSqlMirrorLagging
+        expr: max by (job) (stanchion_sql_lag_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The SQL mirror of {{ $labels.job }} is {{ $value | humanizeDuration }} behind.
+            If stanchion_sql_up is 1, the database is slower than the publishers: give it faster disks, or move it closer to the nodes.

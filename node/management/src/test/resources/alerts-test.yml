@@ -3,6 +3,25 @@ rule_files: [../../../../../deploy/monitoring/alerts.yml]
 evaluation_interval: 30s
 
 tests:
+  - name: a mirror stays behind although its leader changes
+    interval: 30s
+    input_series:
+      - series: stanchion_sql_lag_seconds{job="stanchion",instance="a"}
+        values: 0+30x10 stale
+      - series: stanchion_sql_up{job="stanchion",instance="a"}
+        values: 0x10 stale
+      - series: stanchion_sql_lag_seconds{job="stanchion",instance="b"}
+        values: _x11 0+30x30
+      - series: stanchion_sql_up{job="stanchion",instance="b"}
+        values: _x11 0x30
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="StanchionSqlDatabaseDown",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: "{}", value: 1}]
+      - expr: count(ALERTS{alertname=~"StanchionSql.*",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: "{}", value: 2}]
+
   - name: a cluster whose nodes are all down has no leader
     interval: 30s
     input_series:

@@ -4,7 +4,7 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.view.ChangeTracker;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
  * Tells one reader what apply has changed, so that it can keep a copy of the state elsewhere. Apply never waits for that copy. Without a
@@ -48,23 +48,21 @@ public final class ChangeFeed {
     }
 
     /**
-     * Returns a copy of what has changed since the last call; of everything at the first call. The messages of the changed channels can be
-     * read when this returns.
+     * Passes on what has changed since the last call; everything at the first call. The messages of the changed channels can be read when
+     * this returns.
      *
      * @param copy runs between two entries, and holds up apply
      */
-    public <T> T take(Function<ChangeTracker.Changed, T> copy) throws InterruptedException {
+    public void drainTo(Consumer<ChangeTracker.Changed> copy) throws InterruptedException {
         long index;
-        T result;
         changing.lockInterruptibly();
         try {
             index = changedIndex;
-            result = copy.apply(tracker.drain(index));
+            copy.accept(tracker.drain(index));
         } finally {
             changing.unlock();
         }
         awaitReadable(index);
-        return result;
     }
 
     private synchronized void awaitReadable(long index) throws InterruptedException {
@@ -73,7 +71,7 @@ public final class ChangeFeed {
         }
     }
 
-    /** Stops tracking. The next {@link #take} returns everything. */
+    /** Stops tracking. The next {@link #drainTo} passes on everything. */
     public void reset() {
         changing.lock();
         try {

@@ -141,11 +141,13 @@ class MonitoringIT extends ClusterTestBase {
         TestNode leader = cluster().awaitLeader();
         await().until(() ->
                 leader.metrics().stream().anyMatch(line -> line.startsWith("stanchion_consumer_lag_seconds{")));
-        // A metric without series is not exposed, and this cluster has no certificates.
-        Stream<String> withTls = Stream.of(
+        // A metric without series is not exposed, and this cluster has no certificates and no SQL database.
+        Stream<String> optional = Stream.of(
+                "stanchion_sql_up",
+                "stanchion_sql_lag_seconds",
                 "stanchion_certificate_expiry_timestamp_seconds",
                 "stanchion_client_authority_expiry_timestamp_seconds");
-        Set<String> present = Stream.concat(leader.metrics().stream(), withTls)
+        Set<String> present = Stream.concat(leader.metrics().stream(), optional)
                 .map(line -> line.replaceFirst("^# TYPE ", "").replaceFirst("[ {].*", ""))
                 .collect(Collectors.toSet());
 

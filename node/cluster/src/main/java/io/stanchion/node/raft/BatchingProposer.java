@@ -47,7 +47,6 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
     static final Refusal NO_LEADER = Refusals.of(Refusal.Code.NO_LEADER);
 
     static final Refusal OVERLOADED = Refusals.of(Refusal.Code.OVERLOADED);
-    private static final Refusal TOO_LARGE = Refusals.of(Refusal.Code.TOO_LARGE);
     private static final Logger log = LoggerFactory.getLogger(BatchingProposer.class);
     private static final long RETRY_NANOS = 5_000_000L;
 
@@ -78,6 +77,7 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
     private volatile boolean isAsleep;
 
     private volatile Refusal.Code publishRefusal = Refusal.Code.NONE;
+    private volatile Admission admission = Admission.ALL;
     private volatile boolean leaderChanged;
 
     // Owned by the working thread
@@ -138,7 +138,7 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
 
     @Override
     public void publish(Publication publication) {
-        Refusal.Code refusal = publishRefusal;
+        Refusal.Code refusal = publishRefusal();
         if (refusal != Refusal.Code.NONE) {
             publication.onRefused(Refusals.of(refusal));
             return;
@@ -155,9 +155,14 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
         publishRefusal = reason;
     }
 
+    public void admitBy(Admission store) {
+        admission = store;
+    }
+
     @Override
     public Refusal.Code publishRefusal() {
-        return publishRefusal;
+        Refusal.Code own = publishRefusal;
+        return own == Refusal.Code.NONE ? admission.publishRefusal() : own;
     }
 
     @Override
@@ -185,8 +190,9 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
     }
 
     private void enqueue(ProposalItem item) {
-        if (item.bytes() > ProposalItem.BYTES_MAX) {
-            item.refuse(TOO_LARGE);
+        Refusal.Code never = item.bytes() > ProposalItem.BYTES_MAX ? Refusal.Code.TOO_LARGE : item.refusalBy(admission);
+        if (never != Refusal.Code.NONE) {
+            item.refuse(Refusals.of(never));
             return;
         }
         if (saturated.get() && item.isClientRequest() && settings.isOverrun(memoryBytesAfter(0), item)) {
@@ -449,7 +455,9 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
                 item != null;
                 item = waiting.takeOlderThan(parkedNanosMax(), now)) {
             boolean isLeaderWorking = now - completedNanos < ATTEMPT_NANOS_MAX && submitter.knowsLeader();
-            item.refuse(isLeaderWorking && item.isClientRequest() ? OVERLOADED : NO_LEADER);
+            Refusal.Code outage = item.isClientRequest() ? admission.publishRefusal() : Refusal.Code.NONE;
+            Refusal otherwise = isLeaderWorking && item.isClientRequest() ? OVERLOADED : NO_LEADER;
+            item.refuse(outage == Refusal.Code.NONE ? otherwise : Refusals.of(outage));
             release(item.bytes());
         }
     }

@@ -38,6 +38,9 @@ sealed interface ProposalItem {
     @Nullable
     String publisher();
 
+    /** Why the store can never hold the result; NONE if it can. */
+    Refusal.Code refusalBy(Admission admission);
+
     /** The work was refused and will never be done. */
     void refuse(Refusal reason);
 
@@ -72,6 +75,11 @@ sealed interface ProposalItem {
         }
 
         @Override
+        public Refusal.Code refusalBy(Admission admission) {
+            return admission.refusalOf(publication.channel(), publication.recordBytes());
+        }
+
+        @Override
         public void refuse(Refusal reason) {
             publication.onRefused(reason);
         }
@@ -99,6 +107,11 @@ sealed interface ProposalItem {
                 case CLOSE_SESSION -> proto.getCloseSession().getClientId();
                 default -> null;
             };
+        }
+
+        @Override
+        public Refusal.Code refusalBy(Admission admission) {
+            return admission.refusalOf(proto);
         }
 
         @Override

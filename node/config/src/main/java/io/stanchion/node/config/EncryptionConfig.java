@@ -33,6 +33,11 @@ public final class EncryptionConfig {
         return isOn;
     }
 
+    /** For the payloads in an SQL database, which are encrypted as nats-streaming-server does it; empty if encryption is off. */
+    public String passphrase() {
+        return isOn ? passphrase : "";
+    }
+
     public Aead aead() {
         return aead;
     }

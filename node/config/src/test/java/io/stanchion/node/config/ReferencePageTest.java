@@ -38,6 +38,8 @@ class ReferencePageTest {
             "`streaming`", Section.STREAMING,
             "Limits of channels", Section.STORE_LIMITS,
             "`cluster`", Section.CLUSTER,
+            "`sql`", Section.SQL_OPTIONS,
+            "`sql_mirror`", Section.SQL_MIRROR,
             "Behind a NATS server", Section.STREAMING);
 
     @TempDir

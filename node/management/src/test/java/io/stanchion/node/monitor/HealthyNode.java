@@ -14,10 +14,12 @@ import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
+import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** A node without clients or messages that is as it should be. */
 class HealthyNode implements NodeView {
@@ -91,6 +93,11 @@ class HealthyNode implements NodeView {
     @Override
     public FaultToleranceStatus faultTolerance() {
         return FaultToleranceStatus.OFF;
+    }
+
+    @Override
+    public Optional<SqlStatus> sql() {
+        return Optional.empty();
     }
 
     @Override

@@ -15,10 +15,12 @@ import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
+import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** A follower with a real gateway and a {@link PopulatedReplica}. */
 public final class PopulatedNode implements NodeView {
@@ -62,6 +64,11 @@ public final class PopulatedNode implements NodeView {
     @Override
     public FaultToleranceStatus faultTolerance() {
         return FaultToleranceStatus.OFF;
+    }
+
+    @Override
+    public Optional<SqlStatus> sql() {
+        return Optional.empty();
     }
 
     @Override

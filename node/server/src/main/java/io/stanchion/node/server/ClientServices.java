@@ -52,8 +52,9 @@ import io.stanchion.node.server.external.ExternalClientAccess;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.task.PeriodicTask;
 import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.Refusals;
+import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.admin.NodeInfo;
-import io.stanchion.proto.command.Refusal;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -198,7 +199,7 @@ final class ClientServices {
                 leadership,
                 new ClientLocator(config.cluster().nodeId(), paths),
                 this::logNanos);
-        this.role = new ReplicaRole(lines, leadership, replica.log(), access);
+        this.role = new ReplicaRole(lines, leadership, replica, access);
         reports.register(role);
         replica.log().onSaturationEnded(gateway::resumePublishers);
         links.onClientAddresses(gateway::advertise);
@@ -382,9 +383,7 @@ final class ClientServices {
 
     /** Why clients that are served can't publish, in a few words; empty if they can. Any thread. */
     String publishRefusal() {
-        return replica.log().publishRefusal() == Refusal.Code.DISK_FULL
-                ? "the disk is nearly full, nothing can be published"
-                : "";
+        return StanErrors.of(Refusals.of(replica.log().publishRefusal())).replace("stan: ", "");
     }
 
     /** Applies new leader settings. Every node needs the dead-letter rules, because permissions depend on them. Any thread. */

@@ -10,10 +10,12 @@ import io.stanchion.node.monitor.page.FaultToleranceStatus.State;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.server.ft.Activation;
 import io.stanchion.node.server.lifecycle.CloseStack;
+import io.stanchion.node.storage.StoreLock;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.Refused;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,14 +39,15 @@ final class FaultTolerance {
     /**
      * Blocks until this process may open its store, without a time limit.
      *
+     * @param databaseLock empty if the store is a directory
      * @throws IOException if the store is unusable, or a port is taken
      */
-    static FaultTolerance awaitTurn(NodeConfig config, String serverId, NodeEvents events, CloseStack closeStack)
+    static FaultTolerance awaitTurn(NodeConfig config, String serverId, Optional<StoreLock> databaseLock, NodeEvents events, CloseStack closeStack)
             throws IOException, InterruptedException {
         if (!config.faultTolerance().hasStandbys()) {
             return new FaultTolerance(config.faultTolerance().isOn(), null);
         }
-        Activation activation = Activation.open(config, serverId, events, closeStack);
+        Activation activation = Activation.open(config, serverId, databaseLock, events, closeStack);
         FaultTolerance group = new FaultTolerance(true, activation);
         closeStack.add(STANDBY_MONITOR, group.standbyMonitor);
         if (config.monitor().isOn()) {

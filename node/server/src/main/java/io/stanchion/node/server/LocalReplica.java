@@ -6,9 +6,11 @@ import io.stanchion.node.cluster.GroupClock;
 import io.stanchion.node.cluster.NodeEvents;
 import io.stanchion.node.cluster.leader.RaftAdmin;
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.raft.BatchSubmitter;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.server.lifecycle.CloseStack;
+import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.raftsm.ratis.LogBudget;
@@ -26,9 +28,10 @@ import java.util.concurrent.TimeUnit;
  * @param group changes membership and leadership
  * @param log forwards this node's proposals to the leader
  * @param importWait whether the state, or the configuration, keeps clients out until an import has ended
+ * @param database follows the state machine, if the node has one
  */
 record LocalReplica(
-        StanchionStateMachine machine, RaftNode raft, RaftAdmin group, BatchingProposer log, ImportWait importWait) {
+        StanchionStateMachine machine, RaftNode raft, RaftAdmin group, BatchingProposer log, ImportWait importWait, NodeDatabase database) {
     private static final int SNAPSHOT_ENTRIES_MAX = 50_000;
     private static final long SNAPSHOT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -58,11 +61,14 @@ record LocalReplica(
         RaftNode raft = new RaftNode(ComponentConfigs.raft(config), storage.data(), machine, links::stats, links.tls());
         closeStack.add("raft", raft, raft::closeForExit);
         String nodeId = config.cluster().nodeId();
+        NodeDatabase database = storage.database();
+        BatchSubmitter submitter = database.attach(machine, raft);
         BatchingProposer log = new BatchingProposer(
-                nodeId, storage.data(), ComponentConfigs.log(config), raft, System::nanoTime, events::onFault);
+                nodeId, storage.data(), ComponentConfigs.log(config), submitter, System::nanoTime, events::onFault);
+        log.admitBy(database.admission());
         ImportWait importWait = new ImportWait(
                 config.streaming().waitsForImport(), links::hasPeerAwaitedImport, machine.view()::importPhase, log);
-        return new LocalReplica(machine, raft, new RaftAdmin(raft), log, importWait);
+        return new LocalReplica(machine, raft, new RaftAdmin(raft), log, importWait, database);
     }
 
     /** Why an operator cannot publish now. A message that is published before the import would make the import of its channel fail. */

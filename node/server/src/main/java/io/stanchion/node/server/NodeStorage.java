@@ -4,6 +4,7 @@ import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.server.lifecycle.CloseStack;
+import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.DiskSpaceMonitor;
@@ -19,14 +20,15 @@ import org.slf4j.LoggerFactory;
  *
  * @param encryption applies to everything in the directory
  * @param space monitors the free disk space
+ * @param database of which the directory is a cache, or that mirrors it
  */
-record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor space) {
+record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor space, NodeDatabase database) {
     private static final Logger log = LoggerFactory.getLogger(NodeStorage.class);
 
     /**
      * @throws IOException if the directory belongs to another node or process, or needs another key; the directory is then left unchanged
      */
-    static NodeStorage open(NodeConfig config, CloseStack closeStack) throws IOException {
+    static NodeStorage open(NodeConfig config, NodeDatabase database, CloseStack closeStack) throws IOException, InterruptedException {
         StreamingConfig streaming = config.streaming();
         if (!streaming.encryption().warning().isEmpty()) {
             log.warn("{}", streaming.encryption().warning());
@@ -35,16 +37,17 @@ record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor s
             NativeCryptography.begin();
         }
         Encryption encryption = streaming.encryption().derive(streaming.clusterId());
+        database.acquire();
         Path root = config.store() == NodeConfig.Store.MEMORY
                 ? closeStack.add("memory store", MemoryStore.create()).directory()
-                : streaming.directory();
+                : database.cache().orElse(streaming.directory());
         try {
             DataDirectory data = DataDirectory.open(
                     root, streaming.clusterId(), config.cluster().nodeId(), encryption, System.currentTimeMillis());
             closeStack.add("data directory", data, () -> {}); // locked until nothing of this process can write there
             DiskSpaceMonitor space =
                     new DiskSpaceMonitor(data.root(), streaming.disk().freeBytesMin());
-            return new NodeStorage(data, encryption, closeStack.add("disk space", space));
+            return new NodeStorage(data, encryption, closeStack.add("disk space", space), database);
         } catch (DataDirectoryException e) {
             throw new IOException(streaming.directoryLocation() + ": " + e.getMessage(), e);
         }

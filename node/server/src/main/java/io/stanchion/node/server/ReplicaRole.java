@@ -5,6 +5,7 @@ import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.node.server.external.ClientAccess;
 import io.stanchion.node.server.ft.Activation;
+import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.raftsm.effect.Effect;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,6 +23,7 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
     private final StartupBanner lines;
     private final Leadership leadership;
     private final BatchingProposer raftLog;
+    private final NodeDatabase database;
     private final ClientAccess access;
     private final AtomicBoolean isLeading = new AtomicBoolean();
     private volatile boolean isPromoted;
@@ -29,10 +31,11 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
     private final AtomicBoolean hasNotifiedReady = new AtomicBoolean();
     private final AtomicLong leaderChanges = new AtomicLong();
 
-    ReplicaRole(StartupBanner lines, Leadership leadership, BatchingProposer raftLog, ClientAccess access) {
+    ReplicaRole(StartupBanner lines, Leadership leadership, LocalReplica replica, ClientAccess access) {
         this.lines = lines;
         this.leadership = leadership;
-        this.raftLog = raftLog;
+        this.raftLog = replica.log();
+        this.database = replica.database();
         this.access = access;
     }
 
@@ -44,6 +47,7 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
             log.info("STREAM: server became leader, performing leader promotion actions");
             AuditLog.note("node " + lines.nodeId(), "was elected leader for term " + term);
         }
+        database.onLeaderReady(term);
         leadership.onLeaderReady(term);
         raftLog.onLeaderChanged();
         access.onLeaderReady();
@@ -74,7 +78,7 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
 
     @Override
     public void onEffects(long term, List<Effect> effects) {
-        leadership.onEffects(term, effects);
+        database.whenStored(() -> leadership.onEffects(term, effects));
     }
 
     @Override
@@ -87,6 +91,7 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
         }
         access.onNotLeader();
         leadership.onNotLeader();
+        database.onNotLeader();
         if (wasLeading) {
             log.info("STREAM: finished leader stepdown actions");
             lines.onRole(Activation.STANDBY_LINE);

@@ -16,11 +16,13 @@ import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
+import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,11 @@ record RunningNodeView(
     @Override
     public FaultToleranceStatus faultTolerance() {
         return group.status(local.raft().isLeader());
+    }
+
+    @Override
+    public Optional<SqlStatus> sql() {
+        return local.database().status();
     }
 
     @Override

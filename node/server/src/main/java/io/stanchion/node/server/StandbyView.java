@@ -15,12 +15,14 @@ import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
+import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.server.ft.Activation;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.ratis.ReplicaReader;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,11 @@ record StandbyView(Activation activation, NatsServer server, AdminConfig admin, 
     @Override
     public FaultToleranceStatus faultTolerance() {
         return activation.status();
+    }
+
+    @Override
+    public Optional<SqlStatus> sql() {
+        return Optional.empty();
     }
 
     @Override

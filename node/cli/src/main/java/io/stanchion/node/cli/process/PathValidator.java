@@ -7,6 +7,7 @@ import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
+import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import java.io.IOException;
@@ -28,6 +29,7 @@ public final class PathValidator {
                 () -> LogSetup.check(config.log()),
                 () -> ProcessFiles.checkDirectories(config.files()),
                 () -> checkData(config),
+                () -> checkSql(config),
                 () -> checkTls(config.gateway().tls(), "tls"),
                 () -> checkTls(config.gateway().webSocket().tls(), "websocket.tls"),
                 () -> checkExternal(config.streaming().external()),
@@ -54,6 +56,12 @@ public final class PathValidator {
                     streaming.encryption().derive(streaming.clusterId()));
         } catch (DataDirectoryException e) {
             throw new IOException(streaming.directoryLocation() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void checkSql(NodeConfig config) throws IOException {
+        if (config.sql().isOn()) {
+            var unused = NodeDatabase.sourceOf(config);
         }
     }
 

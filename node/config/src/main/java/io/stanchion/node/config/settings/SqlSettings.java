@@ -42,9 +42,9 @@ public final class SqlSettings {
             return;
         }
         if (!values.get(SOURCE).isEmpty()) {
-            errors.warn(values.locationOf(SOURCE), "no effect: the store is not SQL; for a copy in a database, use sql_mirror");
+            errors.warn(values.locationOf(SOURCE), "no effect here: the store is not SQL; for a copy in a database, use sql_mirror");
         } else if (!values.get(DRIVER).isEmpty()) {
-            errors.warn(values.locationOf(DRIVER), "no effect: the store is not SQL");
+            errors.warn(values.locationOf(DRIVER), "no effect here: the store is not SQL");
         }
         if (values.isSet(MIRROR_DRIVER) || values.isSet(MIRROR_SOURCE)) {
             checkMirror(values, errors);

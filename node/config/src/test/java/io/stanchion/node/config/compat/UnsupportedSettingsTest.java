@@ -73,10 +73,10 @@ class UnsupportedSettingsTest {
             cluster_name cluster_advertise | x         | warned
             connect_retries profile        | 5         | warned
             no_advertise                   | true      | warned
-            st store                       | sql       | SQL stores are not supported; write FILE
+            st store                       | sql       | to postgres or mysql
             st store                       | tape      | unsupported store type: TAPE
             ft_group                       | g         | run three nodes
-            sql_source                     | x         | use store: file
+            sql_source                     | x         | warned
             s syslog                       | true      | journald
             r remote_syslog                | x         | journald
             ms https_port                  | 8444      | needs the certificate
@@ -122,7 +122,7 @@ class UnsupportedSettingsTest {
             streaming { %s { driver: mysql } } | sql_options sql | warned
             streaming { sql { %s: 5 } } | max_open_conns max_conns bulk_insert_limit | warned
             streaming { sql { %s: true } } | no_caching | warned
-            streaming { sql { %s: "root@/x" } } | source | use store: file
+            streaming { sql { %s: "root@/x" } } | source | warned
             streaming { %s: x } | syslog_name | warned
             streaming { %s: g } | ft_group ft_group_name | run three nodes
             streaming { %s: true } | partitioning | channels are not partitioned
@@ -334,10 +334,10 @@ class UnsupportedSettingsTest {
     @Test
     void shouldShowInItsHelpWhatHoldsUnderItsName() {
         assertThat(FlagHelp.help(Program.STANCHION))
-                .containsPattern("--store <value> +FILE or MEMORY \\(FILE\\)\n")
+                .containsPattern("--store <value> +FILE, MEMORY or SQL \\(FILE\\)\n")
                 .containsPattern("--max_bytes <value> +bytes of a channel \\(1024000000\\)\n");
         assertThat(FlagHelp.help(Program.NATS_STREAMING_SERVER))
-                .containsPattern("--store <value> +FILE or MEMORY \\(MEMORY\\)\n")
+                .containsPattern("--store <value> +FILE, MEMORY or SQL \\(MEMORY\\)\n")
                 .doesNotContain("--routes", "--ft_group", "--cluster_listen", "--cluster ");
     }
 

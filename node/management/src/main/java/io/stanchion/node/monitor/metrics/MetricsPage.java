@@ -9,6 +9,7 @@ import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.monitor.page.Page;
 import io.stanchion.node.monitor.page.ProcessStats;
+import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.MachineTotals;
 import java.io.ByteArrayOutputStream;
@@ -66,6 +67,8 @@ public final class MetricsPage {
                 () -> node.peers().size());
         gauge("stanchion_peers_connected", "Of these, the nodes connected in both directions", node::connectedPeers);
         faultTolerance(node);
+        sql("stanchion_sql_up", "1 if this leader can write its SQL database", sql -> sql.isUp() ? 1 : 0);
+        sql("stanchion_sql_lag_seconds", "For how long that database has been behind", SqlStatus::lagSeconds);
         gateway(node);
         streaming(node);
         process();
@@ -225,6 +228,15 @@ public final class MetricsPage {
                         callback.call(value.applyAsDouble(node.replica().totals()));
                     }
                 })
+                .register(registry);
+    }
+
+    /** Has a value only on a leader with a database. */
+    private void sql(String name, String help, ToDoubleFunction<SqlStatus> value) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .callback(callback -> node.sql().ifPresent(sql -> callback.call(value.applyAsDouble(sql))))
                 .register(registry);
     }
 

@@ -16,6 +16,7 @@ import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What monitoring can read from a running node. Thread-safe. */
@@ -56,6 +57,9 @@ public interface NodeView {
 
     /** Why this node's data is not trusted; empty if it is. */
     String quarantineReason();
+
+    /** Empty unless this node leads and has an SQL database. */
+    Optional<SqlStatus> sql();
 
     /** The result of comparing this replica with the others. */
     ComparisonStatus comparison();

@@ -1,0 +1,136 @@
+package io.stanchion.node.it;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.streaming.StreamingConnection;
+import io.nats.streaming.Subscription;
+import io.nats.streaming.SubscriptionOptions;
+import io.stanchion.node.sql.DatabaseServer;
+import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.TestDatabase;
+import io.stanchion.testkit.Soak;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** {@code sql_mirror} on real databases. */
+class SqlMirrorIT {
+    private static final String UP = "stanchion_sql_up 1.0";
+    private static final String DOWN = "stanchion_sql_up 0.0";
+
+    @Test
+    void shouldFollowMessagesTrimmingDurablesAndRecreatedChannels() throws Exception {
+        TestDatabase database = TestDatabase.create(Dialect.POSTGRES);
+        SqlTables tables = new SqlTables(database);
+        try (TestCluster cluster = TestCluster.start(1, List.of(tables.setting("sql_mirror"), "store_limits { max_msgs: 3 }"));
+                StanClients clients = new StanClients(cluster)) {
+            TestNode node = cluster.awaitLeader();
+            StreamingConnection session = clients.open("client", node);
+            Received received = new Received();
+            Subscription durable = session.subscribe(
+                    "orders", received, new SubscriptionOptions.Builder().durableName("d").manualAcks().build());
+            session.subscribe("other", new Received());
+            publish(session, "orders", "a", "b");
+            await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1a", "2b"));
+            await().until(() -> database.count("SubsPending WHERE pending = '[1,2]'") == 1);
+            received.ackAll();
+            await().until(() -> database.count("SubsPending") == 0 && database.count("Subscriptions WHERE lastsent = 2") == 1);
+            durable.unsubscribe();
+            await().until(() -> database.count("Subscriptions") == 0);
+
+            publish(session, "orders", "c", "d", "e");
+            await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("3c", "4d", "5e"));
+            assertThat(Shell.run(node, "purge", "--yes", "orders", "--all").status()).isZero();
+            await().until(() -> database.count("Messages") == 0 && database.count("Channels WHERE maxseq = 5") == 1);
+
+            assertThat(Shell.run(node, "delete-channel", "--yes", "orders").status()).isZero();
+            publish(session, "orders", "new");
+            await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1new"));
+            await().until(() -> database.count("Channels") == 2);
+            await().untilAsserted(() -> assertThat(node.metrics()).contains(UP, "stanchion_sql_lag_seconds 0.0"));
+        }
+    }
+
+    @Test
+    void shouldLeaveTheCopyAloneWhenTheNodeHasLostItsData() throws Exception {
+        SqlTables tables = new SqlTables(TestDatabase.create(Dialect.POSTGRES));
+        try (TestCluster cluster = TestCluster.start(1, List.of(tables.setting("sql_mirror")))) {
+            TestNode node = cluster.awaitLeader();
+            try (StanClients clients = new StanClients(cluster)) {
+                publish(clients.open("client", node), "orders", "a");
+            }
+            await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1a"));
+            tables.database().execute("UPDATE StanchionMirror SET term = 0, logindex = -1"); // as if the new log had passed them
+            node.stopAbruptly();
+            node.loseData();
+
+            cluster.restart(node);
+
+            await().untilAsserted(() -> assertThat(node.metrics()).contains(DOWN));
+            assertThat(tables.messages("orders")).containsExactly("1a");
+        }
+    }
+
+    @Soak
+    @ParameterizedTest
+    @EnumSource
+    void shouldBeExactAfterLeaderChangesAndAnOutage(Dialect dialect) throws Exception {
+        try (DatabaseServer server = DatabaseServer.start(dialect)) {
+            SqlTables tables = new SqlTables(server.newDatabase());
+            List<String> settings = List.of(tables.setting("sql_mirror"), "store_limits { max_msgs: 30000 }");
+            try (TestCluster cluster = TestCluster.start(3, settings);
+                    StanClients clients = new StanClients(cluster)) {
+                TestNode follower = cluster.awaitFollower();
+                StreamingConnection session = clients.open("client", follower);
+                session.subscribe("orders", message -> {}, new SubscriptionOptions.Builder().durableName("d").build());
+                publish(session, "recreated", "old", "old");
+                publishNumbers(session, 1, 25_000);
+                TestNode stopped = cluster.stopLeader();
+                publishNumbers(session, 25_001, 26_000);
+                await().until(() -> tables.database().count("Messages") == 26_002);
+                cluster.restart(stopped);
+
+                server.stop();
+                await().untilAsserted(() -> assertThat(cluster.awaitLeader().metrics()).contains(DOWN));
+                assertThat(Shell.run(follower, "delete-channel", "--yes", "recreated").status()).isZero();
+                publish(session, "recreated", "x", "y", "z");
+                publishNumbers(session, 26_001, 60_000);
+                assertThat(cluster.awaitLeader().metrics()).doesNotContain("stanchion_sql_lag_seconds 0.0");
+                cluster.transfer(stopped);
+                server.restart();
+
+                await().until(() -> tables.database().count("Subscriptions WHERE lastsent = 60000") == 1);
+                await().untilAsserted(() -> assertThat(stopped.metrics()).contains(UP, "stanchion_sql_lag_seconds 0.0"));
+                List<String> expected = new ArrayList<>();
+                for (int i = 30_001; i <= 60_000; i++) {
+                    expected.add(i + ":" + i);
+                }
+                assertThat(tables.messages("orders")).isEqualTo(expected);
+                assertThat(tables.messages("recreated")).containsExactly("1x", "2y", "3z");
+            }
+        }
+    }
+
+    static void publish(StreamingConnection session, String channel, String... texts) throws Exception {
+        for (String text : texts) {
+            session.publish(channel, text.getBytes(UTF_8));
+        }
+    }
+
+    private static void publishNumbers(StreamingConnection session, int first, int last) throws Exception {
+        CountDownLatch acknowledged = new CountDownLatch(last - first + 1);
+        for (int i = first; i <= last; i++) {
+            session.publish("orders", (":" + i).getBytes(UTF_8), (guid, failure) -> {
+                if (failure == null) {
+                    acknowledged.countDown();
+                }
+            });
+        }
+        await().until(() -> acknowledged.getCount() == 0);
+    }
+}

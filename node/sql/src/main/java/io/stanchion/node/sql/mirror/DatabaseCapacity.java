@@ -1,0 +1,36 @@
+package io.stanchion.node.sql.mirror;
+
+import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.Schema;
+import java.sql.SQLException;
+
+/**
+ * What the columns of a database can hold.
+ *
+ * @param messageBytesMax of an encoded message
+ * @param isUnicode if not, only ASCII text is certain to be stored unchanged
+ */
+public record DatabaseCapacity(long messageBytesMax, boolean isUnicode) {
+    private static final int NAME_LENGTH_MAX = 1_024;
+
+    public static DatabaseCapacity of(SqlConnection connection) throws SQLException {
+        String query = connection.source().dialect() == Dialect.POSTGRES
+                ? "SELECT current_setting('server_encoding') IN ('UTF8', 'SQL_ASCII')"
+                : "SELECT character_set_name = 'utf8mb4' FROM information_schema.columns WHERE table_schema = DATABASE()"
+                        + " AND ((table_name = 'Channels' AND column_name = 'name') OR (table_name = 'Clients' AND column_name = 'hbinbox'))";
+        return new DatabaseCapacity(
+                new Schema(connection.source(), connection.jdbc()).messageBytesMax(),
+                !connection.list(query, row -> row.getBoolean(1)).contains(false));
+    }
+
+    /** Whether a text column can hold this name. PostgreSQL stores no NUL character. */
+    public boolean canStore(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (c == 0 || (c > 127 && !isUnicode)) {
+                return false;
+            }
+        }
+        return name.length() <= NAME_LENGTH_MAX;
+    }
+}

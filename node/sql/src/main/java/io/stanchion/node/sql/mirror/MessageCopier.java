@@ -1,0 +1,118 @@
+package io.stanchion.node.sql.mirror;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.node.sql.row.ChannelRow;
+import io.stanchion.node.sql.row.RowWriter;
+import io.stanchion.raftsm.store.codec.MessageReader;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Adds and deletes the messages of channels, within a budget for each transaction. Wherever the budget ends, the messages of a channel have no
+ * gap, and its last sequence has not gone back.
+ */
+final class MessageCopier {
+    private static final long ADDED_BYTES_MAX = 4 << 20;
+    private static final int DELETED_ROWS_MAX = 20_000;
+
+    /** What a row costs besides its payload. */
+    private static final int ROW_BYTES = 256;
+
+    private final SqlConnection connection;
+    private final RowWriter rows;
+    private final MessageReader messages;
+    private long bytesLeft;
+    private long deletionsLeft;
+
+    private record Message(long sequence, long timestampNanos, ByteString record) {}
+
+    MessageCopier(SqlConnection connection, RowWriter rows, MessageReader messages) {
+        this.connection = connection;
+        this.rows = rows;
+        this.messages = messages;
+    }
+
+    void beginTransaction() {
+        bytesLeft = ADDED_BYTES_MAX;
+        deletionsLeft = DELETED_ROWS_MAX;
+    }
+
+    /**
+     * Returns whether the database now has exactly the wanted messages. If a later entry has trimmed some of them meanwhile, it has not: the
+     * older messages must stay until those that replace them are written.
+     */
+    boolean copy(ChannelChange wanted, StoredChannel stored) throws SQLException {
+        if (stored.last + 1 < wanted.first() && !trySkip(wanted, stored)) {
+            return false;
+        }
+        while (stored.last < wanted.last()) {
+            List<Message> page = read(wanted, stored.last + 1);
+            if (page.isEmpty()) {
+                return false;
+            }
+            add(page, stored);
+        }
+        return tryDeleteBefore(wanted.first(), stored);
+    }
+
+    /** Continues behind messages that were trimmed before they were copied. */
+    private boolean trySkip(ChannelChange wanted, StoredChannel stored) throws SQLException {
+        List<Message> page = wanted.isEmpty() ? List.of() : read(wanted, wanted.first());
+        if ((page.isEmpty() && !wanted.isEmpty()) || !tryDeleteBefore(stored.last + 1, stored)) {
+            return false;
+        }
+        stored.first = wanted.first();
+        stored.last = wanted.first() - 1;
+        if (page.isEmpty()) {
+            writeLastSequence(stored);
+        }
+        add(page, stored);
+        return true;
+    }
+
+    /** Returns consecutive messages from this one on; none if the budget is used up, or that message was trimmed. */
+    private List<Message> read(ChannelChange channel, long first) {
+        List<Message> page = new ArrayList<>();
+        if (bytesLeft > 0) {
+            long last = Math.min(channel.last(), first + bytesLeft / (channel.averageBytes() + ROW_BYTES));
+            messages.read(channel.id(), first, last, (sequence, timestampNanos, record) -> {
+                if (bytesLeft > 0 && sequence == first + page.size()) {
+                    page.add(new Message(sequence, timestampNanos, record));
+                    bytesLeft -= record.size() + ROW_BYTES;
+                }
+            });
+        }
+        return page;
+    }
+
+    private void add(List<Message> page, StoredChannel stored) throws SQLException {
+        ChannelRow row = stored.row();
+        for (Message message : page) {
+            rows.addMessage(row, message.sequence, message.timestampNanos, message.record);
+            stored.last = message.sequence;
+        }
+    }
+
+    /** Returns false if the budget ends first. */
+    boolean tryDeleteBefore(long first, StoredChannel stored) throws SQLException {
+        long end = Math.min(first, stored.first + deletionsLeft);
+        if (end > stored.first) {
+            rows.flush();
+            // With the lower bound, the database need not pass the index entries of rows that were deleted before.
+            connection.update("DELETE FROM Messages WHERE id = ? AND seq >= ? AND seq < ?", stored.id, stored.first, end);
+            deletionsLeft -= end - stored.first;
+            stored.first = end;
+            if (stored.isEmpty()) {
+                writeLastSequence(stored);
+            }
+        }
+        return stored.first >= first;
+    }
+
+    /** Only for an empty channel: nats-streaming-server hides all messages if {@code maxseq} is beyond the last one. */
+    private void writeLastSequence(StoredChannel stored) throws SQLException {
+        rows.flush();
+        connection.update("UPDATE Channels SET maxseq = ? WHERE id = ?", stored.last, stored.id);
+    }
+}
