@@ -64,7 +64,7 @@
     <jnats.version>2.26.4</jnats.version>
     <bouncycastle.version>2.73.11</bouncycastle.version>
     <corretto.cryptography.version>2.5.0</corretto.cryptography.version>
-    <postgresql.version>42.7.8</postgresql.version>
+    <postgresql.version>42.7.11</postgresql.version>
     <stan.version>2.2.3</stan.version>
 
     <junit.version>5.14.4</junit.version>

@@ -62,6 +62,11 @@ public record StanSubjects(String clusterId, String discoverPrefix, String accou
         return ackInbox("*");
     }
 
+    /** Whether the nodes of this cluster listen for acks on this subject. */
+    public boolean isAckInbox(String subject) {
+        return subject.startsWith(ackInbox(""));
+    }
+
     /**
      * Creates an ack inbox for a subscription: the client ID, a random part, and the {@link #ownerMark} of the user. Every node can derive
      * from the name who may acknowledge there, however far its replica lags.

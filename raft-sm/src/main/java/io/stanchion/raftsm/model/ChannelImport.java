@@ -129,7 +129,7 @@ public final class ChannelImport {
      * Creates an offline durable, in place of an earlier copy of it. Its pending messages are delivered to the client
      * that resumes it.
      *
-     * @param member client ID and options of its last subscriber
+     * @param member client ID and options of its last subscriber, and its user if that is known
      * @param lastSent by the other store. Its crash may have lost the newest messages, so this can exceed the last
      *     message
      */
@@ -144,7 +144,7 @@ public final class ChannelImport {
                 state.subscriptions().nextId(),
                 channel,
                 name,
-                Owner.adminOf(channel.name()),
+                Owner.of(channel.name(), member.getUser(), member.getSource()),
                 sent,
                 sent);
         long memberId = restored.isQueueGroup() ? state.subscriptions().nextId() : restored.id();

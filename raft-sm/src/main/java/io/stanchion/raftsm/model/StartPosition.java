@@ -14,6 +14,11 @@ public record StartPosition(int position, long sequence, long timeDelta) {
     static final int AT_SEQUENCE = 3;
     static final int FIRST = 4;
 
+    /** Begins after this sequence, or with the first message if that is later. */
+    public static StartPosition after(long sequence) {
+        return new StartPosition(AT_SEQUENCE, sequence + 1, 0);
+    }
+
     public static boolean isPosition(int position) {
         return position >= NEW_ONLY && position <= FIRST;
     }

@@ -5,6 +5,7 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.version.NewerVersionException;
 import io.stanchion.raftsm.store.codec.CorruptMessageException;
+import io.stanchion.raftsm.store.codec.MessageReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -28,6 +29,24 @@ public final class DatabaseCopy {
          * @param position the last entry that was applied to the state
          */
         T with(MachineState state, LogPosition position) throws IOException;
+    }
+
+    /** What is done with the messages of a copy while it is open. */
+    @FunctionalInterface
+    public interface Reading<T> {
+        T with(MachineState state, MessageReader messages) throws IOException;
+    }
+
+    /** As {@link #open}, with access to the messages. */
+    public static <T> T read(Path directory, Encryption encryption, Reading<T> reading) throws IOException {
+        try (Database database = Database.openReadOnly(directory, encryption)) {
+            RunStore runs = new RunStore(database, StoreSettings.defaults());
+            return reading.with(Store.restore(database, runs), runs);
+        } catch (NewerVersionException | CorruptMessageException e) {
+            throw new IOException(e.getMessage(), e);
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e.getCause());
+        }
     }
 
     /** As {@link #open}, to see what the copy holds. Messages are not read. */

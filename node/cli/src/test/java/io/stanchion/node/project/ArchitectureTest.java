@@ -173,6 +173,11 @@ class ArchitectureTest {
                     "org.apache.ratis..",
                     "org.rocksdb..");
 
+    /** Drivers are found at run time, and only PostgreSQL's is bundled. */
+    @ArchTest
+    static final ArchRule nobodyNamesAJdbcDriver =
+            noClasses().should().dependOnClassesThat().resideInAnyPackage("org.postgresql..", "org.mariadb..");
+
     @ArchTest
     static final ArchRule grpcIsConfined = onlyIn("io.grpc..", "io.stanchion.node.peer..", "io.stanchion.proto.peer..");
 

@@ -5,6 +5,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ImportDurableProto;
 import io.stanchion.proto.filestore.SubState;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import java.util.function.Consumer;
 
 /**
  * A durable, or a durable queue group, of the old store.
@@ -25,6 +26,14 @@ public record StoredDurable(
     /** Whether a subscription outlives its client. Older versions did not set the flag for plain durables. */
     public static boolean isDurable(SubState state) {
         return state.getIsDurable() || !state.getDurableName().isEmpty();
+    }
+
+    /** Tells the operator about the subscriptions of a channel that are not durable, if there are any. */
+    public static void noteOthers(long count, Consumer<String> notes) {
+        if (count > 0) {
+            notes.accept(count + (count == 1 ? " subscription is" : " subscriptions are")
+                    + " not durable, and not moved: the clients subscribe again");
+        }
     }
 
     public CommandProto toCommand(QualifiedName channel) {

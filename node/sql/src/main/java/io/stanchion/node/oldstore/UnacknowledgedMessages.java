@@ -58,6 +58,10 @@ public final class UnacknowledgedMessages {
         sequences.remove(sequence, sequence);
     }
 
+    public void removeAll(UnacknowledgedMessages others) {
+        others.sequences.ranges().forEach(range -> sequences.remove(range.first(), range.last()));
+    }
+
     public SequenceRanges upTo(long lastSent) {
         List<Long> pairs = new ArrayList<>();
         for (Range range : sequences.ranges()) {

@@ -15,6 +15,7 @@ public final class CommandTree {
             RestoreCommand.class,
             CheckUpgradeCommand.class,
             ImportCommand.class,
+            ExportCommand.class,
             PrepareCommand.class,
             VersionCommand.class,
             CompletionCommand.class,

@@ -5,6 +5,7 @@ import io.stanchion.node.cli.command.option.ConnectionOptions;
 import io.stanchion.node.cli.command.option.ImportRequirements;
 import io.stanchion.node.cli.command.option.OldServerOptions;
 import io.stanchion.node.cli.command.option.SourceOptions;
+import io.stanchion.node.cli.command.option.SqlOptions;
 import io.stanchion.node.cli.connection.AdminConnection;
 import io.stanchion.node.cli.connection.PersistentAdminConnection;
 import io.stanchion.node.cli.importer.ClusterLog;
@@ -15,22 +16,24 @@ import io.stanchion.node.cli.importer.filestore.StoreImporter;
 import io.stanchion.node.cli.importer.filestore.TargetLimits;
 import io.stanchion.node.cli.importer.live.LiveImport;
 import io.stanchion.node.cli.importer.live.RunningServer;
+import io.stanchion.node.cli.importer.sqlstore.StoreDatabase;
 import io.stanchion.node.cli.importer.verify.ImportVerifier;
 import io.stanchion.node.cli.output.ImportTable;
 import io.stanchion.node.cli.output.LiveImportTable;
 import io.stanchion.node.cli.output.VerificationPrinter;
+import io.stanchion.node.sql.SqlSource;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ImportRequest;
 import io.stanchion.proto.peer.StatusReply;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,7 +47,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Moves the data of a stopped nats-streaming-server (FILE store) into this running cluster or node.",
+            "Moves the data of a stopped nats-streaming-server (FILE or SQL store) into this running cluster or node.",
             "Messages keep their sequences and timestamps, durables their positions. The old data is only read.",
             "With --from, it follows a running server with any store instead.",
             "An import that was interrupted can be repeated: it continues where it was."
@@ -62,6 +65,9 @@ public final class ImportCommand implements Callable<Integer> {
             arity = "0..*",
             description = "The -dir of the old server. For a cluster, the directories of a majority of its nodes.")
     private List<Path> directories = List.of();
+
+    @Mixin
+    private final SqlOptions sql = new SqlOptions();
 
     @Option(
             names = "--check",
@@ -144,7 +150,25 @@ public final class ImportCommand implements Callable<Integer> {
 
     /** Returns whether everything could be moved. */
     private boolean move() throws IOException, InterruptedException {
-        OldStore store = OldStore.open(directories.toArray(Path[]::new));
+        if (!sql.isGiven()) {
+            List<String> paths = directories.stream().map(directory -> directory.toAbsolutePath().toString()).toList();
+            return move(OldStore.open(directories.toArray(Path[]::new)), paths);
+        }
+        List<StoreDatabase> databases = new ArrayList<>();
+        try {
+            for (SqlSource database : sql.sources(commandLine())) {
+                databases.add(StoreDatabase.open(database));
+            }
+            return move(OldStore.of(databases), databases.stream().map(StoreDatabase::place).toList());
+        } finally {
+            for (StoreDatabase database : databases) {
+                database.close();
+            }
+        }
+    }
+
+    /** @param places the paths or addresses of the store */
+    private boolean move(OldStore store, List<String> places) throws IOException, InterruptedException {
         ReadOptions options = new ReadOptions(encryptionKey, skipsCorrupt);
         if (leavesDurables) {
             store.leaveDurables();
@@ -153,11 +177,13 @@ public final class ImportCommand implements Callable<Integer> {
         ImportRequirements required = new ImportRequirements(commandLine().getParseResult());
         boolean lacksKey = encryptionKey.isEmpty() && !isNotEncrypted && store.looksEncrypted();
         if (lacksKey) {
-            required.addKey("the messages in " + directories.get(0) + " look encrypted. Set " + KEY_VARIABLE
+            required.addKey("the messages in " + places.get(0) + " look encrypted. Set " + KEY_VARIABLE
                     + " to the key of the old server, or use --not-encrypted");
         }
         oldServer.readCluster(store, options, !lacksKey, leavesDurables, required, notes);
-        oldServer.applyLimits(store, isCheck || isVerify, required, notes);
+        if (!sql.isGiven()) {
+            oldServer.applyLimits(store, isCheck || isVerify, required, notes);
+        }
         if (isVerify) {
             required.check();
             return verify((target, results) -> ImportVerifier.compare(store, options, target, results));
@@ -180,10 +206,7 @@ public final class ImportCommand implements Callable<Integer> {
         }
         AdminConnection connection = target.orElseThrow().connection;
         TargetLimits limits = checkLimits(connection, store, options);
-        String paths = directories.stream()
-                .map(directory -> directory.toAbsolutePath().toString())
-                .collect(Collectors.joining(" and "));
-        noteInAuditLog(connection, paths + ", the store of", store.clusterId());
+        noteInAuditLog(connection, String.join(" and ", places) + ", the store of", store.clusterId());
         try (ClusterLog log =
                 new ClusterLog(connection.tls(), connection.nodes().get(0), target.orElseThrow().status)) {
             if (!table.print(StoreImporter.move(store, options, account, log, limits, table), false)) {

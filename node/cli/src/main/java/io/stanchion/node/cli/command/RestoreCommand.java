@@ -76,7 +76,7 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new ParameterException(
                     commandLine(), "name the configuration file of the node with -c, or its data directory with -dir");
         }
-        Instant until = until();
+        Instant until = until(commandLine(), time);
         try (BackupDirectory dir = BackupDirectory.openToRead(directory);
                 ProgressPrinter progress = new ProgressPrinter(commandLine().getErr())) {
             Manifest backup = dir.latest(until);
@@ -95,12 +95,13 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private Instant until() {
+    /** @param time the value of {@code --at}; null for the latest backup */
+    static Instant until(CommandLine command, @Nullable String time) {
         try {
             return time == null ? Instant.MAX : OffsetDateTime.parse(time).toInstant();
         } catch (DateTimeException e) {
             throw new ParameterException(
-                    commandLine(),
+                    command,
                     "\"" + time + "\" is no time; write it like 2026-03-01T12:00:00Z or 2026-03-01T13:00:00+01:00",
                     e);
         }

@@ -2,6 +2,7 @@ package io.stanchion.node.cli.importer;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.node.oldstore.ImportBatcher;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.PeerAddress;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Appends commands to the log of a running cluster, through the peer port, as the gateway of a node does. Each batch has a number, so a
  * batch that is sent again after a lost answer is applied once. For one thread.
  */
-public final class ClusterLog implements AutoCloseable {
+public final class ClusterLog implements ImportBatcher.Log, AutoCloseable {
     /** The name of an import in the log. If two imports run at the same time, the later one stops the earlier one. */
     private static final String GATEWAY = "stanchion import";
 
@@ -67,7 +68,8 @@ public final class ClusterLog implements AutoCloseable {
     }
 
     /** Blocks until the log has applied the commands, and returns a reply to each. Elections are waited for. */
-    List<ReplyProto> append(List<CommandProto> commands) throws IOException, InterruptedException {
+    @Override
+    public List<ReplyProto> append(List<CommandProto> commands) throws IOException, InterruptedException {
         number++;
         checkSpace();
         long end = System.nanoTime() + TIMEOUT_NANOS;

@@ -1,5 +1,7 @@
 package io.stanchion.node.sql.row;
 
+import io.stanchion.node.oldstore.StoredConsumer;
+import io.stanchion.node.oldstore.UnacknowledgedMessages;
 import io.stanchion.proto.filestore.SubState;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
@@ -9,4 +11,10 @@ import io.stanchion.raftsm.delivery.pending.SequenceRanges;
  * @param state its ID is unique in the database. Its last sent must not exceed {@link ChannelRow#lastSequence}
  * @param pending sent and not acknowledged
  */
-public record SubscriptionRow(int channelId, SubState state, SequenceRanges pending) {}
+public record SubscriptionRow(int channelId, SubState state, SequenceRanges pending) {
+    public StoredConsumer.Member toMember() {
+        UnacknowledgedMessages unacknowledged = new UnacknowledgedMessages();
+        unacknowledged.addAll(pending);
+        return new StoredConsumer.Member(state, unacknowledged);
+    }
+}

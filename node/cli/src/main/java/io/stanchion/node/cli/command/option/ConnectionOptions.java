@@ -3,6 +3,7 @@ package io.stanchion.node.cli.command.option;
 import io.stanchion.node.cli.connection.AdminConnection;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IModelTransformer;
@@ -53,6 +54,10 @@ public final class ConnectionOptions {
     /** Finds the nodes on this machine. */
     public interface Lookup {
         AdminConnection find(@Nullable String configFile) throws IOException;
+    }
+
+    public Optional<String> configFile() {
+        return Optional.ofNullable(configFile);
     }
 
     public boolean isGiven() {

@@ -19,10 +19,11 @@ public final class ImportRequirements {
     private final List<String> missing = new ArrayList<>();
     private final List<String> directories = new ArrayList<>();
     private final List<String> options = new ArrayList<>();
+    private boolean hasDatabases;
     private boolean needsKey;
     private boolean needsLimits;
 
-    /** @param given what the operator has typed; a key in it is not repeated */
+    /** @param given what the operator has typed; a key or an SQL source in it is not repeated */
     public ImportRequirements(ParseResult given) {
         given.matchedPositionalsSet().stream()
                 .flatMap(positional -> positional.originalStringValues().stream())
@@ -30,6 +31,9 @@ public final class ImportRequirements {
         for (OptionSpec option : given.matchedOptionsSet()) {
             if (option.longestName().equals(KEY_OPTION)) {
                 needsKey = true;
+            } else if (option.longestName().equals(SqlOptions.OPTION)) {
+                hasDatabases = true;
+                option.stringValues().forEach(source -> addStore());
             } else if (option.arity().max() == 0) {
                 options.add(option.longestName());
             } else {
@@ -40,6 +44,10 @@ public final class ImportRequirements {
 
     private static String quoted(String word) {
         return NEEDS_NO_QUOTES.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    private void addStore() {
+        directories.add((hasDatabases ? SqlOptions.OPTION + " SOURCE" : "DIR") + (directories.size() + 1));
     }
 
     /** Something that the command line cannot supply. */
@@ -64,7 +72,7 @@ public final class ImportRequirements {
     void addNodes(String explanation, int moreDirectories, int givenLogs) {
         add(explanation);
         for (int i = 0; i < moreDirectories; i++) {
-            directories.add("DIR" + (directories.size() + 1));
+            addStore();
         }
         for (int i = givenLogs; i < directories.size(); i++) {
             options.add("--raft-log LOG" + (i + 1));

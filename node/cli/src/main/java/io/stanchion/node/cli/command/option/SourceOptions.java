@@ -7,6 +7,7 @@ import io.stanchion.node.cli.importer.live.RunningServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,11 +98,18 @@ public final class SourceOptions {
     /** Refuses options of the command that would have no effect. */
     public void check(CommandLine command) {
         PositionalParamSpec directories = command.getParseResult().matchedPositional(0);
-        // Errors about a directory show its name, and a URL may have a password.
+        // Errors about a directory show its name, and a URL or an SQL source may have a password.
         boolean hasUrlAsDirectory = directories != null
-                && directories.originalStringValues().stream().anyMatch(name -> name.contains("://"));
-        if (isGiven() == (directories != null) || hasUrlAsDirectory) {
-            throw UsageErrors.error(command, "name either the DIRECTORY of the old server, or its URL with --from");
+                && directories.originalStringValues().stream().anyMatch(name -> name.contains("://") || !SqlOptions.withoutPasswords(name).equals(name));
+        boolean hasDatabase = command.getParseResult().hasMatchedOption(SqlOptions.OPTION);
+        if (Collections.frequency(List.of(directories != null, isGiven(), hasDatabase), true) != 1 || hasUrlAsDirectory) {
+            throw UsageErrors.error(
+                    command, "name either the DIRECTORY of the old server, or its URL with --from, or its database with --sql");
+        }
+        if (hasDatabase) {
+            refuse(command, List.of("--old-config", "--old-limits"), "is not needed: a database holds no deleted messages");
+        } else {
+            refuse(command, List.of("--sql-driver"), "needs --sql");
         }
         if (isGiven()) {
             refuse(command, DIRECTORY_OPTIONS, "is for a directory, not for --from");

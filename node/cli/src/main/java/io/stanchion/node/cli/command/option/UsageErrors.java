@@ -24,7 +24,7 @@ public final class UsageErrors {
             wrong.usage(err); // lists the commands that exist
             err.println();
         }
-        err.println(ServerUrl.withoutLogins(String.valueOf(mistake.getMessage())));
+        err.println(SqlOptions.withoutPasswords(ServerUrl.withoutLogins(String.valueOf(mistake.getMessage()))));
         UnmatchedArgumentException.printSuggestions(mistake, err);
         if (!isAnyOther) {
             err.println("\"" + wrong.getCommandSpec().qualifiedName() + " --help\" explains the options.");

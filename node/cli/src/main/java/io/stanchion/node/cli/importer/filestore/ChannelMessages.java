@@ -3,7 +3,6 @@ package io.stanchion.node.cli.importer.filestore;
 import io.stanchion.node.oldstore.StoredMessage;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +21,8 @@ public final class ChannelMessages implements Closeable {
     /** The largest message that fits into a Raft log entry. Stanchion accepts no larger message from its clients either. */
     public static final int MESSAGE_BYTES_MAX = 1 << 20;
 
-    private final Path directory;
-    private final List<SliceReader> copies;
+    private final String place;
+    private final List<MessageCopy> copies;
     private final LoggedMessages logged;
     private final ReadOptions options;
     private final Consumer<String> notes;
@@ -40,12 +39,12 @@ public final class ChannelMessages implements Closeable {
     private boolean isComparedWithLog;
 
     /**
-     * @param dir of the channel, for error messages
+     * @param place of the channel, for error messages
      * @param copies one for each directory that has the channel
      */
     ChannelMessages(
-            Path dir, List<SliceReader> copies, LoggedMessages logged, ReadOptions options, Consumer<String> notes) {
-        this.directory = dir;
+            String place, List<MessageCopy> copies, LoggedMessages logged, ReadOptions options, Consumer<String> notes) {
+        this.place = place;
         this.copies = copies;
         this.logged = logged;
         this.options = options;
@@ -60,7 +59,7 @@ public final class ChannelMessages implements Closeable {
      */
     void selectAll(long first, long last) throws IOException {
         usedUntil = last;
-        SliceReader oldest = oldestCopy();
+        MessageCopy oldest = oldestCopy();
         StoredMessage start = oldest == null ? null : oldest.seek(1);
         if (oldest != null && start != null && start.sequence() > first) {
             next = start.sequence();
@@ -70,8 +69,9 @@ public final class ChannelMessages implements Closeable {
         } else {
             next = Math.max(1, first);
         }
-        for (SliceReader copy : copies) {
+        for (MessageCopy copy : copies) {
             usedUntil = Math.max(usedUntil, copy.lastIndexed());
+            next = Math.max(next, copy.deletedUntil() + 1);
         }
         if (start == null && logged.isEmpty()) {
             next = Math.max(next, usedUntil); // one empty message is enough to keep the sequence
@@ -86,19 +86,19 @@ public final class ChannelMessages implements Closeable {
     }
 
     /** The copy that reaches back furthest without a gap. A node that was far behind ends before the files of the others begin. */
-    private @Nullable SliceReader oldestCopy() throws IOException {
-        NavigableMap<Long, List<SliceReader>> byFirst = new TreeMap<>();
-        for (SliceReader copy : copies) {
+    private @Nullable MessageCopy oldestCopy() throws IOException {
+        NavigableMap<Long, List<MessageCopy>> byFirst = new TreeMap<>();
+        for (MessageCopy copy : copies) {
             StoredMessage first = copy.seek(1);
             if (first != null) {
                 byFirst.computeIfAbsent(first.sequence(), none -> new ArrayList<>())
                         .add(copy);
             }
         }
-        SliceReader oldest = null;
+        MessageCopy oldest = null;
         long start = 0;
-        for (Map.Entry<Long, List<SliceReader>> entry : byFirst.descendingMap().entrySet()) {
-            for (SliceReader copy : entry.getValue()) {
+        for (Map.Entry<Long, List<MessageCopy>> entry : byFirst.descendingMap().entrySet()) {
+            for (MessageCopy copy : entry.getValue()) {
                 boolean isBetter = entry.getKey() == start ? !copy.beginsCorrupt() : copy.lastIndexed() >= start - 1;
                 if (oldest == null || isBetter) {
                     oldest = copy;
@@ -126,7 +126,7 @@ public final class ChannelMessages implements Closeable {
         if (found.data().length > MESSAGE_BYTES_MAX) {
             String size = "message " + next + " has " + found.data().length
                     + " bytes, and Stanchion stores messages up to 1 MB";
-            options.skipOrThrow(new CorruptFileException(directory, size), notes);
+            options.skipOrThrow(new CorruptFileException(place, size), notes);
             return step(replacement());
         }
         return step(found);
@@ -146,15 +146,15 @@ public final class ChannelMessages implements Closeable {
 
     private @Nullable StoredMessage find() throws IOException {
         StoredMessage found = null;
-        Path source = directory;
-        for (SliceReader copy : copies) {
+        String source = place;
+        for (MessageCopy copy : copies) {
             StoredMessage candidate = copy.seek(next);
             if (candidate != null) {
                 usedUntil = Math.max(usedUntil, candidate.sequence());
             }
             if (candidate != null && candidate.sequence() == next) {
-                found = found == null ? candidate : agreed(found, source, candidate, copy.directory());
-                source = copy.directory();
+                found = found == null ? candidate : agreed(found, source, candidate, copy.place());
+                source = copy.place();
             }
         }
         if (found == null) {
@@ -164,14 +164,14 @@ public final class ChannelMessages implements Closeable {
             StoredMessage inLog = logged.read(next);
             if (inLog != null) {
                 isComparedWithLog = true;
-                return agreed(found, source, inLog, logged.file());
+                return agreed(found, source, inLog, logged.file().toString());
             }
         }
         return found;
     }
 
     /** A node fills a gap in its own files with empty messages, so an empty message contradicts no other one. */
-    private StoredMessage agreed(StoredMessage one, Path source, StoredMessage other, Path otherSource)
+    private StoredMessage agreed(StoredMessage one, String source, StoredMessage other, String otherSource)
             throws IOException {
         if (one.data().length == 0) {
             return other;
@@ -184,14 +184,14 @@ public final class ChannelMessages implements Closeable {
 
     private CorruptFileException missing() {
         String cause = copies.stream()
-                .map(SliceReader::firstCorruption)
+                .map(MessageCopy::firstCorruption)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .map(corruption -> " (" + corruption.getMessage() + ")")
                 .orElse("");
         return new CorruptFileException(
-                directory,
-                "message " + next + " is in none of the files, although the old server has used the sequences up to "
+                place,
+                "message " + next + " is missing, although the old server has used the sequences up to "
                         + usedUntil + cause);
     }
 
@@ -211,7 +211,7 @@ public final class ChannelMessages implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (SliceReader copy : copies) {
+        for (MessageCopy copy : copies) {
             copy.close();
         }
         logged.close();

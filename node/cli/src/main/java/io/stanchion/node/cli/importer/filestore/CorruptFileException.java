@@ -3,7 +3,7 @@ package io.stanchion.node.cli.importer.filestore;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A file of the old store is corrupt. The message names the file and the position. */
+/** A file or a row of the old store is corrupt. The message names it. */
 public final class CorruptFileException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -12,6 +12,11 @@ public final class CorruptFileException extends IOException {
     }
 
     CorruptFileException(Path file, String corruption) {
-        super(file + ": " + corruption);
+        this(file.toString(), corruption);
+    }
+
+    /** @param place a file, a directory or a database */
+    public CorruptFileException(String place, String corruption) {
+        super(place + ": " + corruption);
     }
 }

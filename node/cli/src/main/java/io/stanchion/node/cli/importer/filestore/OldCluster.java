@@ -21,7 +21,7 @@ final class OldCluster {
     private final List<Node> nodes;
     private final Node newest;
 
-    private record Node(StoreDirectory store, RaftLog log) {}
+    private record Node(ServerStore store, RaftLog log) {}
 
     private OldCluster(List<Node> nodes) {
         this.nodes = nodes;
@@ -32,7 +32,7 @@ final class OldCluster {
      * @param logs the directory of the Raft log for each store
      * @param notes receives a sentence for each log of which parts are left out
      */
-    static OldCluster read(List<StoreDirectory> stores, List<Path> logs, ReadOptions options, Consumer<String> notes)
+    static OldCluster read(List<ServerStore> stores, List<Path> logs, ReadOptions options, Consumer<String> notes)
             throws IOException {
         if (logs.size() != stores.size()) {
             throw new IOException("each directory needs its own --raft-log, in the same order; directories: "
@@ -40,7 +40,7 @@ final class OldCluster {
         }
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < stores.size(); i++) {
-            nodes.add(new Node(stores.get(i), readLog(logs.get(i), stores.get(i).clusterId(), options, notes)));
+            nodes.add(new Node(stores.get(i), readLog(logs.get(i), stores.get(i).server().getClusterId(), options, notes)));
         }
         OldCluster cluster = new OldCluster(nodes);
         cluster.checkLogs();
@@ -104,14 +104,14 @@ final class OldCluster {
 
     private List<String> namedVoters() {
         return nodes.stream()
-                .map(node -> node.store.nodeId())
+                .map(node -> node.store.server().getNodeId())
                 .filter(newest.log.voters()::contains)
                 .toList();
     }
 
     /** The node whose log decides. */
     String newestNodeId() {
-        return newest.store.nodeId();
+        return newest.store.server().getNodeId();
     }
 
     Set<String> channels() throws IOException {
@@ -125,7 +125,7 @@ final class OldCluster {
     }
 
     /** The directories that have messages of this channel, and not of an earlier channel with its name. */
-    List<StoreDirectory> holding(String channel) {
+    List<ServerStore> holding(String channel) {
         return nodes.stream()
                 .filter(node -> node.store.has(channel) && !isDeleted(node, channel))
                 .map(Node::store)

@@ -19,11 +19,11 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a nats-streaming-server with a FILE store: the directory of a single server, or the directories of some nodes of a cluster. It is
+ * The data of a nats-streaming-server with a FILE or SQL store: that of a single server, or those of some nodes of a cluster. It is
  * only read. For one thread.
  */
 public final class OldStore {
-    private final List<StoreDirectory> directories;
+    private final List<ServerStore> stores;
 
     /** Ages of messages refer to this one moment, so that equal limits of both servers keep the same messages. */
     private final long nowNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
@@ -36,44 +36,57 @@ public final class OldStore {
     /** @param kept those messages on disk that the limits of the old server have not deleted */
     public record Contents(MessageRange onDisk, MessageRange kept) {}
 
-    private OldStore(List<StoreDirectory> directories) {
-        this.directories = directories;
+    private OldStore(List<ServerStore> stores) {
+        this.stores = stores;
     }
 
     /** @throws IOException if these are neither the directory of a server nor those of nodes of one cluster */
     public static OldStore open(Path... roots) throws IOException {
-        List<StoreDirectory> directories = new ArrayList<>();
+        List<ServerStore> stores = new ArrayList<>();
         for (Path root : roots) {
-            StoreDirectory next = StoreDirectory.open(root);
-            for (StoreDirectory earlier : directories) {
-                checkPeers(earlier, next);
-            }
-            directories.add(next);
+            stores.add(StoreDirectory.open(root));
         }
-        return new OldStore(directories);
+        return of(stores);
     }
 
-    private static void checkPeers(StoreDirectory one, StoreDirectory other) throws IOException {
-        String both = one.root() + " and " + other.root();
-        if (!one.isOfCluster() || !other.isOfCluster()) {
-            throw new IOException((one.isOfCluster() ? other : one).root()
+    /**
+     * @param stores the caller closes them
+     * @throws IOException if these are neither the store of a server nor those of nodes of one cluster
+     */
+    public static OldStore of(List<? extends ServerStore> stores) throws IOException {
+        for (int i = 0; i < stores.size(); i++) {
+            for (ServerStore earlier : stores.subList(0, i)) {
+                checkPeers(earlier, stores.get(i));
+            }
+        }
+        return new OldStore(List.copyOf(stores));
+    }
+
+    private static boolean isOfCluster(ServerStore store) {
+        return !store.server().getNodeId().isEmpty();
+    }
+
+    private static void checkPeers(ServerStore one, ServerStore other) throws IOException {
+        String both = one.place() + " and " + other.place();
+        if (!isOfCluster(one) || !isOfCluster(other)) {
+            throw new IOException((isOfCluster(one) ? other : one).place()
                     + " belongs to a server that was not in a cluster; import that directory alone");
-        } else if (!one.clusterId().equals(other.clusterId())) {
-            throw new IOException(both + " belong to different clusters, " + one.clusterId() + " and "
-                    + other.clusterId() + "; name nodes of one cluster only");
-        } else if (one.nodeId().equals(other.nodeId())) {
+        } else if (!one.server().getClusterId().equals(other.server().getClusterId())) {
+            throw new IOException(both + " belong to different clusters, " + one.server().getClusterId() + " and "
+                    + other.server().getClusterId() + "; name nodes of one cluster only");
+        } else if (one.server().getNodeId().equals(other.server().getNodeId())) {
             throw new IOException(
-                    both + " both belong to node " + one.nodeId() + "; name the directories of different nodes");
+                    both + " both belong to node " + one.server().getNodeId() + "; name the directories of different nodes");
         }
     }
 
     public String clusterId() {
-        return directories.get(0).clusterId();
+        return stores.get(0).server().getClusterId();
     }
 
     /** Whether the directories are those of nodes of a cluster. Then the newest messages and all durables are in Raft logs. */
     public boolean isOfCluster() {
-        return directories.get(0).isOfCluster();
+        return isOfCluster(stores.get(0));
     }
 
     /**
@@ -85,15 +98,15 @@ public final class OldStore {
     public void readRaftLogs(List<Path> logs, ReadOptions options, Consumer<String> notes) throws IOException {
         if (!isOfCluster()) {
             throw new IOException(
-                    directories.get(0).root() + " belongs to a server that was not in a cluster; leave out --raft-log");
+                    stores.get(0).place() + " belongs to a server that was not in a cluster; leave out --raft-log");
         }
-        cluster = OldCluster.read(directories, logs, options, notes);
+        cluster = OldCluster.read(stores, logs, options, notes);
         if (logs.size() > 1) {
             notes.accept("node " + cluster.newestNodeId() + " has the newest Raft log");
         }
     }
 
-    /** Why acknowledged messages may be missing from these directories; empty if they are those of a majority, or of a single server. */
+    /** Why acknowledged messages may be missing from these stores; empty if they are those of a majority, or of a single server. */
     public Optional<String> minority() {
         if (cluster != null) {
             return cluster.minority();
@@ -105,7 +118,7 @@ public final class OldStore {
 
     /** How many more nodes of the cluster make a majority. Until the Raft logs are read, it is taken to have three nodes. */
     public int missingNodes() {
-        return cluster != null ? cluster.missingNodes() : Math.max(0, 2 - directories.size());
+        return cluster != null ? cluster.missingNodes() : Math.max(0, 2 - stores.size());
     }
 
     /** Skips the durables, so that only messages are read. */
@@ -128,7 +141,7 @@ public final class OldStore {
 
     /** How many clients were connected when the server stopped, as far as that is known. */
     public int clientCount() {
-        return directories.stream().mapToInt(StoreDirectory::clientCount).max().orElse(0);
+        return stores.stream().mapToInt(ServerStore::clientCount).max().orElse(0);
     }
 
     /** The names of all channels, sorted. */
@@ -137,8 +150,8 @@ public final class OldStore {
             return List.copyOf(cluster.channels());
         }
         Set<String> names = new TreeSet<>();
-        for (StoreDirectory directory : directories) {
-            names.addAll(directory.channels());
+        for (ServerStore store : stores) {
+            names.addAll(store.channels());
         }
         return List.copyOf(names);
     }
@@ -167,7 +180,7 @@ public final class OldStore {
         }
         return isOfCluster()
                 ? 0
-                : directories.get(0).durables(channel, options.skipping(), note -> {}).stream()
+                : stores.get(0).durables(channel, options.skipping(), note -> {}).stream()
                         .mapToLong(StoredDurable::lastSent)
                         .max()
                         .orElse(0);
@@ -196,26 +209,24 @@ public final class OldStore {
     }
 
     private ChannelMessages open(String channel, ReadOptions options, Consumer<String> notes) throws IOException {
-        List<SliceReader> copies = new ArrayList<>();
+        List<MessageCopy> copies = new ArrayList<>();
         LoggedMessages inLog = LoggedMessages.none();
         if (cluster == null) {
-            for (StoreDirectory directory : directories) {
-                if (directory.has(channel)) {
-                    copies.add(directory.messages(channel, options, notes));
+            for (ServerStore store : stores) {
+                if (store.has(channel)) {
+                    copies.add(store.messages(channel, options, notes));
                 }
             }
         } else {
-            for (StoreDirectory directory : cluster.holding(channel)) {
+            for (ServerStore store : cluster.holding(channel)) {
                 // The log knows which messages must exist, so corruption matters only if a message has no other copy.
-                copies.add(directory.messages(channel, options.skipping(), notes));
+                copies.add(store.messages(channel, options.skipping(), notes));
             }
             LoggedChannel logged = logged(channel);
             inLog = logged == null ? inLog : new LoggedMessages(cluster.log(), logged.publishes());
         }
-        Path dir = copies.isEmpty()
-                ? directories.get(0).root().resolve(channel)
-                : copies.get(0).directory();
-        return new ChannelMessages(dir, copies, inLog, options, notes);
+        String place = copies.isEmpty() ? stores.get(0).place() + ", channel " + channel : copies.get(0).place();
+        return new ChannelMessages(place, copies, inLog, options, notes);
     }
 
     private @Nullable LoggedChannel logged(String channel) {
@@ -233,7 +244,7 @@ public final class OldStore {
         if (leavesDurables) {
             return List.of();
         } else if (cluster == null) {
-            return directories.get(0).durables(channel, options, notes);
+            return stores.get(0).durables(channel, options, notes);
         }
         RaftLog log = cluster.log();
         long logged = log.state().lastPublished(channel);
@@ -248,8 +259,8 @@ public final class OldStore {
     /** Bytes of all messages, for progress reports. */
     public long messageBytes() throws IOException {
         long bytes = 0;
-        for (StoreDirectory directory : directories) {
-            bytes = Math.max(bytes, directory.messageBytes());
+        for (ServerStore store : stores) {
+            bytes = Math.max(bytes, store.messageBytes());
         }
         return bytes;
     }
@@ -257,9 +268,9 @@ public final class OldStore {
     /** Whether the first payload of every channel looks encrypted. Returns false if there is no payload at all. */
     public boolean looksEncrypted() throws IOException {
         boolean isAny = false;
-        for (StoreDirectory directory : directories) {
-            for (String channel : directory.channels()) {
-                try (SliceReader messages = directory.messages(channel, new ReadOptions("", true), note -> {})) {
+        for (ServerStore store : stores) {
+            for (String channel : store.channels()) {
+                try (MessageCopy messages = store.messages(channel, new ReadOptions("", true), note -> {})) {
                     StoredMessage first = messages.seek(1);
                     while (first != null && first.data().length == 0) {
                         first = messages.seek(first.sequence() + 1);

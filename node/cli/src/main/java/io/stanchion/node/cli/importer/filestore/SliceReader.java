@@ -2,7 +2,6 @@ package io.stanchion.node.cli.importer.filestore;
 
 import io.stanchion.node.oldstore.PayloadCipher;
 import io.stanchion.node.oldstore.StoredMessage;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the messages that one directory has of one channel, in order. They are in one or several files ("slices"). Only the end of an index file is read:
  * it shows whether the data file beside it has lost its last messages.
  */
-final class SliceReader implements Closeable {
+final class SliceReader implements MessageCopy {
     /** Sequence, offset, timestamp (8 bytes each), size, CRC-32 (4 each). */
     static final int INDEX_RECORD_LENGTH = 32;
 
@@ -56,9 +55,8 @@ final class SliceReader implements Closeable {
         this.cipher = options.passphrase().isEmpty() ? null : PayloadCipher.ofChannel(options.passphrase(), channel);
     }
 
-    /** The first message that has at least this sequence; null if there is none. Earlier messages cannot be read afterwards. */
-    @Nullable
-    StoredMessage seek(long sequence) throws IOException {
+    @Override
+    public @Nullable StoredMessage seek(long sequence) throws IOException {
         while (ahead == null || ahead.sequence() < sequence) {
             ahead = read(sequence);
             if (ahead == null) {
@@ -69,8 +67,8 @@ final class SliceReader implements Closeable {
         return ahead;
     }
 
-    /** The last message that any of the indexes names; 0 if there is none. */
-    long lastIndexed() throws IOException {
+    @Override
+    public long lastIndexed() throws IOException {
         long found = indexedUntil;
         for (Path slice : slices) {
             found = Math.max(found, lastIndexed(slice));
@@ -78,19 +76,24 @@ final class SliceReader implements Closeable {
         return found;
     }
 
-    /** The first corruption that was skipped; null if there was none. */
-    @Nullable
-    CorruptFileException firstCorruption() {
+    @Override
+    public @Nullable CorruptFileException firstCorruption() {
         return firstCorruption;
     }
 
-    /** Whether corruption was skipped before the first message. */
-    boolean beginsCorrupt() {
+    @Override
+    public boolean beginsCorrupt() {
         return beginsCorrupt;
     }
 
-    Path directory() {
-        return directory;
+    @Override
+    public long deletedUntil() {
+        return 0;
+    }
+
+    @Override
+    public String place() {
+        return directory.toString();
     }
 
     /** @param wanted earlier messages are not decrypted */

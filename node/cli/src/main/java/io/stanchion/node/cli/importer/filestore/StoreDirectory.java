@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * orders/subs.dat         its subscriptions
  * </pre>
  */
-final class StoreDirectory {
+final class StoreDirectory implements ServerStore {
     private static final Pattern SLICE = Pattern.compile("msgs\\.(\\d+)\\.dat");
     private static final int CLIENT_ADDED = 1;
     private static final int CLIENT_DELETED = 2;
@@ -99,31 +99,23 @@ final class StoreDirectory {
         }
     }
 
-    String clusterId() {
-        return server.getClusterId();
+    @Override
+    public String place() {
+        return root.toString();
     }
 
-    /** Whether the server was one node of a cluster. Then it has its messages here, and its durables in its Raft log. */
-    boolean isOfCluster() {
-        return !server.getNodeId().isEmpty();
+    @Override
+    public ServerInfo server() {
+        return server;
     }
 
-    /** Empty unless the server was a node of a cluster. */
-    String nodeId() {
-        return server.getNodeId();
-    }
-
-    Path root() {
-        return root;
-    }
-
-    /** How many clients were connected when the server stopped, as far as that is known. */
-    int clientCount() {
+    @Override
+    public int clientCount() {
         return clients.size();
     }
 
-    /** The names of all channels, sorted. */
-    List<String> channels() throws IOException {
+    @Override
+    public List<String> channels() throws IOException {
         List<String> names = new ArrayList<>();
         try (Stream<Path> directories = Files.list(root)) {
             for (Path directory : directories.filter(StoreDirectory::isChannel).toList()) {
@@ -166,11 +158,13 @@ final class StoreDirectory {
         }
     }
 
-    boolean has(String channel) {
+    @Override
+    public boolean has(String channel) {
         return isChannel(root.resolve(channel));
     }
 
-    SliceReader messages(String channel, ReadOptions options, Consumer<String> notes) throws IOException {
+    @Override
+    public MessageCopy messages(String channel, ReadOptions options, Consumer<String> notes) throws IOException {
         return new SliceReader(root.resolve(channel), slices(channel), options, notes);
     }
 
@@ -192,23 +186,19 @@ final class StoreDirectory {
                 .toList();
     }
 
-    /** @param notes receives a sentence for each missing part */
-    List<StoredDurable> durables(String channel, ReadOptions options, Consumer<String> notes) throws IOException {
+    @Override
+    public List<StoredDurable> durables(String channel, ReadOptions options, Consumer<String> notes) throws IOException {
         if (clientsCorruption != null) {
             options.skipOrThrow(clientsCorruption, notes);
         }
         SubscriptionsFile subscriptions =
                 SubscriptionsFile.read(root.resolve(channel).resolve("subs.dat"), options, notes);
-        long passing = subscriptions.passing();
-        if (passing > 0) {
-            notes.accept(passing + (passing == 1 ? " subscription is" : " subscriptions are")
-                    + " not durable, and not moved: the clients subscribe again");
-        }
+        StoredDurable.noteOthers(subscriptions.passing(), notes);
         return subscriptions.durables(clientsCorruption == null ? clients : null);
     }
 
-    /** Bytes of all messages, for progress reports. */
-    long messageBytes() throws IOException {
+    @Override
+    public long messageBytes() throws IOException {
         long bytes = 0;
         for (String channel : channels()) {
             for (Path slice : slices(channel)) {

@@ -2,7 +2,7 @@ package io.stanchion.node.cli.importer.filestore;
 
 import io.stanchion.node.cli.importer.ChannelReport;
 import io.stanchion.node.cli.importer.ClusterLog;
-import io.stanchion.node.cli.importer.ImportBatcher;
+import io.stanchion.node.oldstore.ImportBatcher;
 import io.stanchion.node.oldstore.MessageBatch;
 import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.node.oldstore.StoredMessage;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreImporter {
     private static final String SKIP_CORRUPT =
-            "; restore the file from a copy, or use --skip-corrupt: then empty messages"
+            "; restore it from a copy, or use --skip-corrupt: then empty messages"
                     + " take the place of those that cannot be read, and durables may get messages again";
 
     private static final String DELETE_HERE = "delete it with \"stanchion delete-channel\", and import again";

@@ -2,6 +2,8 @@ package io.stanchion.node.cli.importer.filestore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.node.oldstore.StoredConsumer;
+import io.stanchion.node.oldstore.StoredConsumer.Member;
 import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.node.oldstore.UnacknowledgedMessages;
 import io.stanchion.proto.filestore.SubState;
@@ -10,7 +12,6 @@ import io.stanchion.proto.filestore.SubStateUpdate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +33,7 @@ final class SubscriptionsFile {
     private static final int ACKNOWLEDGED = 4;
     private static final int SENT = 5;
 
-    private final TreeMap<Long, Entry> entries = new TreeMap<>();
+    private final TreeMap<Long, Member> entries = new TreeMap<>();
 
     /** By {@link #key}: all sequences without an ack in this file. */
     private final Map<String, UnacknowledgedMessages> possible = new HashMap<>();
@@ -41,17 +42,6 @@ final class SubscriptionsFile {
     private final Set<String> intact = new HashSet<>();
 
     private boolean isCorrupt;
-
-    /** @param pending sent and not acknowledged */
-    private record Entry(SubState state, UnacknowledgedMessages pending) {
-        Entry with(SubState changed) {
-            return new Entry(changed, pending);
-        }
-
-        boolean isOf(String queueGroup) {
-            return state.getQueueGroup().equals(queueGroup);
-        }
-    }
 
     /** @param notes receives a sentence for each record that is left out */
     static SubscriptionsFile read(Path file, ReadOptions options, Consumer<String> notes) throws IOException {
@@ -116,26 +106,26 @@ final class SubscriptionsFile {
 
     private void put(SubState state) {
         entries.merge(
-                state.getId(), new Entry(state, new UnacknowledgedMessages()), (known, changed) -> known.with(state));
+                state.getId(), new Member(state, new UnacknowledgedMessages()), (known, changed) -> new Member(state, known.pending()));
     }
 
     private void end(long id) {
-        Entry ended = entries.remove(id);
+        Member ended = entries.remove(id);
         if (ended == null) {
             return;
         }
-        String group = ended.state.getQueueGroup();
-        if (group.isEmpty() || entries.values().stream().noneMatch(other -> other.isOf(group))) {
-            possible.remove(key(ended.state)); // another group can take the name
+        String group = ended.state().getQueueGroup();
+        if (group.isEmpty() || entries.values().stream().noneMatch(other -> other.state().getQueueGroup().equals(group))) {
+            possible.remove(key(ended.state())); // another group can take the name
         }
     }
 
     private void acknowledge(SubStateUpdate update) {
-        Entry entry = entries.get(update.getId());
+        Member entry = entries.get(update.getId());
         if (entry != null) {
-            entry.pending.remove(update.getSequence());
-            if (StoredDurable.isDurable(entry.state)) {
-                possible(entry.state).remove(update.getSequence());
+            entry.pending().remove(update.getSequence());
+            if (StoredDurable.isDurable(entry.state())) {
+                possible(entry.state()).remove(update.getSequence());
             }
         }
     }
@@ -149,15 +139,15 @@ final class SubscriptionsFile {
     }
 
     private void send(SubStateUpdate update) {
-        Entry entry = entries.get(update.getId());
+        Member entry = entries.get(update.getId());
         if (entry != null) {
-            entry.pending.add(update.getSequence());
-            if (update.getSequence() > entry.state.getLastSent()) {
+            entry.pending().add(update.getSequence());
+            if (update.getSequence() > entry.state().getLastSent()) {
                 entries.put(
                         update.getId(),
-                        entry.with(entry.state.toBuilder()
+                        new Member(entry.state().toBuilder()
                                 .setLastSent(update.getSequence())
-                                .build()));
+                                .build(), entry.pending()));
             }
         }
     }
@@ -165,58 +155,23 @@ final class SubscriptionsFile {
     /**
      * Everything that outlives its client.
      *
-     * @param clients those that were connected when the old server stopped; null if that is not known. A member of a queue group that belongs
-     *     to no client was left behind by a fault of old versions; its group does not need it
+     * @param clients those that were connected when the old server stopped; null if that is not known
      */
     List<StoredDurable> durables(@Nullable Set<String> clients) {
         isCorrupt |= clients == null; // a group may have members that it should not have
-        List<StoredDurable> durables = new ArrayList<>();
-        Map<String, List<Entry>> groups = new TreeMap<>();
-        for (Entry entry : entries.values()) {
-            SubState state = entry.state;
-            if (!StoredDurable.isDurable(state)) {
-                continue;
-            }
-            if (state.getQueueGroup().isEmpty()) {
-                durables.add(durableOf(List.of(entry)));
-            } else if (state.getClientId().isEmpty() || clients == null || clients.contains(state.getClientId())) {
-                groups.computeIfAbsent(state.getQueueGroup(), name -> new ArrayList<>())
-                        .add(entry);
-            }
-        }
-        groups.values().stream().map(this::durableOf).forEach(durables::add);
-        return durables;
-    }
-
-    /** @param members all members of a queue group; a plain durable has exactly one */
-    private StoredDurable durableOf(Collection<Entry> members) {
-        SubState first = members.iterator().next().state;
-        String queue = first.getQueueGroup();
-        int colon = queue.indexOf(':'); // a durable's name has none
-        UnacknowledgedMessages pending = new UnacknowledgedMessages();
-        long lastSent = 0;
-        for (Entry member : members) {
-            pending.addAll(member.pending);
-            lastSent = Math.max(lastSent, member.state.getLastSent());
-        }
-        if (isCorrupt && !intact.contains(key(first))) {
-            pending.addAll(possible(first));
-        }
-        return new StoredDurable(
-                queue.isEmpty() ? first.getClientId() : "",
-                queue.isEmpty() ? first.getDurableName() : queue.substring(0, Math.max(0, colon)),
-                queue.substring(colon + 1),
-                lastSent,
-                pending.upTo(lastSent),
-                first.getMaxInFlight(),
-                first.getAckWaitSecs());
+        return StoredConsumer.of(entries.values(), clients).stream()
+                .filter(StoredConsumer::isDurable)
+                .map(consumer -> isCorrupt && !intact.contains(key(consumer.first()))
+                        ? consumer.toDurable(possible(consumer.first()))
+                        : consumer.toDurable())
+                .toList();
     }
 
     /** How many subscriptions end with their clients. */
     long passing() {
-        Collection<Entry> all = entries.values();
+        Collection<Member> all = entries.values();
         return all.stream()
-                .filter(entry -> !StoredDurable.isDurable(entry.state))
+                .filter(entry -> !StoredDurable.isDurable(entry.state()))
                 .count();
     }
 }

@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.importer.live;
 
-import io.stanchion.node.cli.importer.ImportBatcher;
 import io.stanchion.node.cli.importer.filestore.ChannelMessages;
+import io.stanchion.node.oldstore.ImportBatcher;
 import io.stanchion.node.oldstore.MessageBatch;
 import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.QualifiedName;

@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.importer.live;
 
-import io.stanchion.node.cli.importer.ImportBatcher;
+import io.stanchion.node.oldstore.ImportBatcher;
 import io.stanchion.node.oldstore.StoredDurable;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;

@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.importer.live;
 
 import io.stanchion.node.cli.importer.ClusterLog;
-import io.stanchion.node.cli.importer.ImportBatcher;
+import io.stanchion.node.oldstore.ImportBatcher;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -152,7 +152,7 @@ class OldClusterTest {
 
         assertThat(read("a", "b")).containsExactly("order 1", "order 2", "order 3");
         assertThatThrownBy(() -> read("a"))
-                .hasMessageContainingAll("message 2 is in none of the files", "its index goes to message 3");
+                .hasMessageContainingAll("message 2 is missing", "its index goes to message 3");
     }
 
     @Test

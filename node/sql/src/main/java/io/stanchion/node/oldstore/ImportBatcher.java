@@ -1,4 +1,4 @@
-package io.stanchion.node.cli.importer;
+package io.stanchion.node.oldstore;
 
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -22,7 +22,7 @@ public final class ImportBatcher implements AutoCloseable {
     /** Each message is a separate database value, because it has its own timestamp. */
     private static final int ITEMS_MAX = 4_000;
 
-    private final ClusterLog log;
+    private final Log log;
     private final ExecutorService sender = Executors.newSingleThreadExecutor(task -> new Thread(task, "import-send"));
     private List<Item> collected = new ArrayList<>();
     private List<Item> sent = List.of();
@@ -30,9 +30,15 @@ public final class ImportBatcher implements AutoCloseable {
     private int bytes;
     private int items;
 
+    /** Where the entries go. Called by one thread, which is not the one that adds commands. */
+    public interface Log {
+        /** Blocks until the commands are applied as one entry, and returns a reply for each. */
+        List<ReplyProto> append(List<CommandProto> commands) throws IOException, InterruptedException;
+    }
+
     private record Item(CommandProto command, Consumer<ReplyProto> onReply) {}
 
-    public ImportBatcher(ClusterLog log) {
+    public ImportBatcher(Log log) {
         this.log = log;
     }
 

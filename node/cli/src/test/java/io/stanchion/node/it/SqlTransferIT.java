@@ -1,0 +1,272 @@
+package io.stanchion.node.it;
+
+import static io.stanchion.node.it.ClusterTestBase.options;
+import static io.stanchion.node.it.ClusterTestBase.publish;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.streaming.Message;
+import io.nats.streaming.NatsStreaming;
+import io.nats.streaming.Options;
+import io.nats.streaming.StreamingConnection;
+import io.nats.streaming.Subscription;
+import io.nats.streaming.SubscriptionOptions;
+import io.stanchion.node.cli.command.CommandTree;
+import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.config.Program;
+import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.TestDatabase;
+import io.stanchion.node.sql.transfer.DirectoryLoader;
+import io.stanchion.testkit.ChildProcess;
+import io.stanchion.testkit.ExternalProgram;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Soak;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import picocli.CommandLine;
+
+/** Moves data between Stanchion and the real nats-streaming-server, through real databases. */
+class SqlTransferIT {
+    private static final String KEY = "the key of the old server";
+
+    @TempDir
+    private Path root;
+
+    /** Runs a command, and returns its output with single blanks. */
+    private static String run(int status, TestCluster cluster, String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        TestNode node = cluster.nodes().get(0);
+        arguments.addAll(List.of("-c", node.file().toString()));
+        if (cluster.nodes().size() > 1) {
+            arguments.add("--peer=127.0.0.1:" + node.peerPort());
+        }
+        StringWriter out = new StringWriter();
+        CommandLine commands = CommandTree.create().setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
+        assertThat(commands.execute(arguments.toArray(String[]::new))).as(out.toString()).isEqualTo(status);
+        assertThat(out.toString()).doesNotContain(TestDatabase.PASSWORD);
+        return out.toString().replaceAll("\\s+", " ");
+    }
+
+    /** The port for operators of a single node opens in the background. */
+    private static TestCluster startCluster(int nodes, String... settings) throws IOException {
+        TestCluster cluster = TestCluster.start(nodes, List.of(settings));
+        await().untilAsserted(() -> run(0, cluster, "channels"));
+        return cluster;
+    }
+
+    /** @param group empty for a plain durable */
+    private static Subscription subscribe(StreamingConnection session, String group, Received received) throws Exception {
+        SubscriptionOptions options = options().durableName("d").deliverAllAvailable().manualAcks().ackWait(Duration.ofHours(1)).build();
+        return group.isEmpty()
+                ? session.subscribe("orders", received, options)
+                : session.subscribe("orders", group, received, options);
+    }
+
+    /** Lets a durable and a durable queue group receive exactly these messages, acknowledge some, and close. */
+    private static List<Message> consume(StreamingConnection session, List<Long> acknowledged, String... expected) throws Exception {
+        Received received = new Received();
+        for (String group : List.of("", "workers")) {
+            received = new Received();
+            Subscription subscription = subscribe(session, group, received);
+            received.awaitTexts(expected);
+            for (Message message : received.all()) {
+                if (acknowledged.contains(message.getSequence())) {
+                    message.ack();
+                }
+            }
+            subscription.close();
+        }
+        return received.all();
+    }
+
+    /** Leaves messages 2 to 6, of which the durables have 2 and 4 pending and have not seen 6, and a channel whose messages have expired. */
+    private List<Message> fillWithTheOldServer(TestDatabase database, List<String> more) throws Exception {
+        Path limits = Files.writeString(root.resolve("old.conf"), "store_limits { channels { brief { max_age: \"50ms\" }, orders { max_msgs: 5 } } }");
+        List<String> flags = new ArrayList<>(more);
+        flags.add("-sc=" + limits);
+        try (OldSqlServer old = new OldSqlServer(database.createOldSchema(), flags)) {
+            StreamingConnection alice = old.open("alice");
+            publish(alice, "brief", "gone");
+            for (int i = 1; i <= 5; i++) {
+                publish(alice, "orders", "m" + i);
+            }
+            List<Message> delivered = consume(alice, List.of(1L, 3L, 5L), "m1", "m2", "m3", "m4", "m5");
+            publish(alice, "orders", "m6");
+            await().until(() -> database.count("Messages") == 5);
+            return delivered;
+        }
+    }
+
+    @Test
+    void shouldLetDurablesContinueAfterAnImportAndAgainAfterAnExport() throws Exception {
+        moveInAndBack(Dialect.POSTGRES, 1, false, "");
+    }
+
+    @Soak
+    @ParameterizedTest
+    @CsvSource({"POSTGRES, 3, true, CHACHA", "MYSQL, 1, true, ''", "MYSQL, 3, false, AES"})
+    void shouldDoSoWithEachDatabaseAndEachOptionOfTheOldServer(Dialect dialect, int nodes, boolean noCaching, String cipher) throws Exception {
+        moveInAndBack(dialect, nodes, noCaching, cipher);
+    }
+
+    private void moveInAndBack(Dialect dialect, int nodes, boolean noCaching, String cipher) throws Exception {
+        List<String> flags = new ArrayList<>(List.of("-sql_no_caching=" + noCaching));
+        String key = "--encryption-key=" + (cipher.isEmpty() ? "" : KEY);
+        if (!cipher.isEmpty()) {
+            flags.addAll(List.of("-encrypt", "-encryption_key=" + KEY, "-encryption_cipher=" + cipher));
+        }
+        TestDatabase source = TestDatabase.create(dialect);
+        TestDatabase target = TestDatabase.create(dialect);
+        long timestamp = fillWithTheOldServer(source, flags).get(3).getTimestamp();
+
+        try (TestCluster cluster = startCluster(nodes);
+                StanClients clients = new StanClients(cluster)) {
+            if (!cipher.isEmpty()) {
+                assertThat(run(1, cluster, "import", "--sql", source.source())).contains("look encrypted", "--sql SOURCE1");
+                assertThat(run(1, cluster, "import", "--sql", source.source(), "--encryption-key=wrong")).contains("with this key");
+            }
+            assertThat(run(0, cluster, "import", "--sql", source.source(), key)).contains("brief 0 - 0", "orders 5 2..6 2");
+            run(0, cluster, "import", "--sql", source.source(), key, "--verify");
+            StreamingConnection alice = clients.open("alice", cluster.awaitLeader());
+            consume(alice, List.of(2L, 6L), "m2", "m4", "m6");
+            publish(alice, "orders", "m7");
+            run(1, cluster, "import", "--sql", source.source(), key, "--verify");
+
+            String chosen = "--encryption-cipher=" + (cipher.isEmpty() ? "AES" : cipher);
+            assertThat(run(1, cluster, "export", "--sql", target.source())).contains("--create-tables");
+            assertThat(run(0, cluster, "export", "--sql", target.source(), "--create-tables", key, chosen)).contains("orders 6 2..7 2");
+            assertThat(run(1, cluster, "export", "--sql", source.source())).contains("is not empty");
+            assertThat(source.count("Messages")).isEqualTo(5);
+        }
+
+        try (OldSqlServer old = new OldSqlServer(target, flags)) {
+            StreamingConnection alice = old.open("alice");
+            List<Message> resumed = consume(alice, List.of(), "m4", "m7");
+            assertThat(resumed).extracting(Message::isRedelivered).containsExactly(true, false);
+            assertThat(resumed.get(0).getTimestamp()).isEqualTo(timestamp);
+            Received brief = ClusterTestBase.subscribe(alice, "brief", options());
+            publish(alice, "brief", "new");
+            brief.awaitTexts("new");
+            assertThat(brief.sequences()).containsExactly(2L);
+        }
+    }
+
+    @Soak
+    @Test
+    void shouldNotImportAChannelWithMissingOrCorruptRowsUnlessTheOperatorAgrees() throws Exception {
+        TestDatabase source = TestDatabase.create(Dialect.POSTGRES);
+        try (TestCluster cluster = startCluster(1)) {
+            assertThat(run(1, cluster, "import", "--sql", source.source())).contains("has no table ServerInfo");
+            assertThat(run(2, cluster, "import", source.source())).contains("--sql");
+            run(2, cluster, "export", "--sql", "host=db", "password=" + TestDatabase.PASSWORD);
+            fillWithTheOldServer(source, List.of());
+            source.execute("DELETE FROM Messages WHERE seq = 3", "UPDATE Messages SET data = 'x' WHERE seq = 5");
+
+            assertThat(run(1, cluster, "import", "--sql", source.source())).contains("message 3 is missing", "--skip-corrupt");
+            assertThat(run(0, cluster, "import", "--sql", source.source(), "--skip-corrupt"))
+                    .contains("orders 5 2..6 2", "2 messages were missing or corrupt");
+        }
+    }
+
+    @Soak
+    @Test
+    void shouldExportABackupOfAnEncryptedNodeCompletelyOrNotAtAll() throws Exception {
+        TestDatabase target = TestDatabase.create(Dialect.MYSQL).createOldSchema();
+        String backups = root.resolve("backups").toString();
+        try (TestCluster cluster = startCluster(1, "encrypt: true, encryption_key: \"the key of this cluster\"");
+                StanClients clients = new StanClients(cluster)) {
+            StreamingConnection alice = clients.open("alice", cluster.awaitLeader());
+            publish(alice, "orders", "m1");
+            alice.publish("orders", new byte[1_000_000]);
+            run(0, cluster, "backup", backups);
+            publish(alice, "orders", "later");
+
+            String[] export = {"export", "--sql", target.source(), "--backup", backups, "--not-encrypted"};
+            assertThat(run(1, cluster, Arrays.copyOf(export, 5))).contains("--not-encrypted");
+            assertThat(run(1, cluster, "export", "--sql", target.source(), "--not-encrypted", "--account=NONE")).contains("has no channels");
+            assertThat(run(1, cluster, export)).contains("nothing was exported", "LONGBLOB");
+            target.execute("ALTER TABLE Messages MODIFY data LONGBLOB");
+            assertThat(run(0, cluster, export)).contains("orders 2 1..2 0");
+        }
+    }
+
+    @Soak
+    @Test
+    void shouldImportAnOldClusterFromTheDatabasesAndRaftLogsOfAMajority() throws Exception {
+        TestDatabase a = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        TestDatabase b = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        int port = LoopbackPorts.free(1);
+        String url = "nats://127.0.0.1:" + port;
+        try (ChildProcess nats = new ChildProcess(ExternalProgram.NATS_SERVER.command("-a", "127.0.0.1", "-p", "" + port))) {
+            nats.awaitOutput("Server is ready");
+            try (ChildProcess nodeA = startOldNode(a, url, "a", "b,c");
+                    ChildProcess nodeB = startOldNode(b, url, "b", "a,c");
+                    Connection client = Nats.connect(url)) {
+                Options options = new Options.Builder().natsConn(client).build();
+                StreamingConnection alice = await().ignoreExceptions()
+                        .until(() -> NatsStreaming.connect(OldSqlServer.CLUSTER, "alice", options), Objects::nonNull);
+                publish(alice, "orders", "m1");
+                publish(alice, "orders", "m2");
+                consume(alice, List.of(1L), "m1", "m2");
+                publish(alice, "orders", "m3");
+            }
+        }
+        a.execute("DELETE FROM Messages WHERE seq = 3");
+        b.execute("DELETE FROM Messages WHERE seq > 1");
+
+        try (TestCluster cluster = startCluster(1);
+                StanClients clients = new StanClients(cluster)) {
+            assertThat(run(1, cluster, "import", "--sql", a.source())).contains("--sql SOURCE1 --sql SOURCE2", "--raft-log LOG2");
+            run(0, cluster, "import", "--sql", a.source(), "--sql", b.source(), "--raft-log=" + root.resolve("a") + "," + root.resolve("b"));
+            consume(clients.open("alice", cluster.awaitLeader()), List.of(), "m2", "m3");
+        }
+    }
+
+    private ChildProcess startOldNode(TestDatabase database, String url, String node, String peers) throws IOException {
+        return new ChildProcess(OldSqlServer.command(
+                database, "-ns=" + url, "-clustered", "-cluster_node_id=" + node, "-cluster_peers=" + peers, "-cluster_log_path=" + root.resolve(node)));
+    }
+
+    private static void load(TestNode node, TestDatabase database) throws Exception {
+        NodeConfig config = new ConfigLoader(Program.STANCHION).loadAny(node.file().toString());
+        new DirectoryLoader(config, node.data()).load(database.sqlSource(), "", List.of());
+    }
+
+    @Soak
+    @ParameterizedTest
+    @EnumSource
+    void shouldStartFromADirectoryThatWasLoadedFromTheOldServersDatabase(Dialect dialect) throws Exception {
+        TestDatabase source = TestDatabase.create(dialect);
+        long timestamp = fillWithTheOldServer(source, List.of()).get(1).getTimestamp();
+        try (TestCluster cluster = TestCluster.start(1);
+                StanClients clients = new StanClients(cluster)) {
+            TestNode node = cluster.nodes().get(0);
+            node.stopAbruptly();
+            node.loseData();
+            load(node, source);
+            node.start();
+
+            StreamingConnection alice = clients.open("alice", node);
+            publish(alice, "orders", "m7");
+            List<Message> resumed = consume(alice, List.of(), "m2", "m4", "m6", "m7");
+            assertThat(resumed).extracting(Message::getSequence).containsExactly(2L, 4L, 6L, 7L);
+            assertThat(resumed.get(0).getTimestamp()).isEqualTo(timestamp);
+        }
+    }
+}
