@@ -78,6 +78,28 @@ groups:
             The leader has changed {{ $value | printf "%.0f" }} times within an hour.
             Run "stanchion cluster status" to see which nodes are slow, and look for "leader" in their logs.
 
+      - alert: StanchionNoActiveServer
+        expr: >-
+          count by (job) (nss_server_info{state="FT_STANDBY",role=""})
+          unless count by (job) (nss_server_info{state="FT_ACTIVE"})
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Only standbys of {{ $labels.job }} answer, so nothing is stored or delivered. A frozen server keeps the lock of the store.
+            Run "stanchion channels" on the machine of the last active server, and kill that server if it does not answer.
+
+      - alert: StanchionRivalServer
+        expr: stanchion_ft_rivals == 1
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Server {{ $labels.instance }} has found another active server of its group, so their stores differ.
+            Run "curl http://{{ $labels.instance }}/healthz" and read its log. Give all members the same store, and restart this server.
+
       - alert: StanchionPublishSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, le) (rate(stanchion_streaming_publish_seconds_bucket[5m]))) > 1

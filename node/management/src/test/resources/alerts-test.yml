@@ -19,6 +19,20 @@ tests:
         eval_time: 10m
         exp_samples: [{labels: "{}", value: 1}]
 
+  - name: a fault-tolerance group needs an active server
+    interval: 30s
+    input_series:
+      - series: nss_server_info{job="stanchion",instance="a",state="FT_ACTIVE"}
+        values: 1x10 stale
+      - series: nss_server_info{job="stanchion",instance="b",state="FT_STANDBY"}
+        values: 1x60
+    promql_expr_test:
+      - expr: ALERTS{alertname="StanchionNoActiveServer"}
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="StanchionNoActiveServer",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: "{}", value: 1}]
+
   - name: a node that is down does no harm to the leader
     interval: 30s
     input_series:

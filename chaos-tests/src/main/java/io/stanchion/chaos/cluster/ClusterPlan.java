@@ -27,6 +27,8 @@ public record ClusterPlan(
     /** A node that other machines can reach does not start without a secret. */
     private static final String SECRET = "secret: \"this cluster lives for minutes\"";
 
+    private static final String FT_GROUP = "ft_group: chaos";
+
     public ClusterPlan {
         nodes = List.copyOf(nodes);
         streamingSettings = List.copyOf(streamingSettings);
@@ -85,6 +87,20 @@ public record ClusterPlan(
         return new ClusterPlan(clusterId, directory, nodes, streamingSettings, secured, environment);
     }
 
+    /** The same nodes as a fault-tolerance group with one data directory. Their peer ports are their route ports. */
+    ClusterPlan withSharedStore() {
+        List<String> settings = new ArrayList<>(streamingSettings);
+        settings.add(FT_GROUP);
+        List<NodePlan> members = nodes.stream()
+                .map(node -> node.withData(directory.resolve("data")))
+                .toList();
+        return new ClusterPlan(clusterId, directory, members, settings, clusterSettings, environment);
+    }
+
+    boolean hasSharedStore() {
+        return streamingSettings.contains(FT_GROUP);
+    }
+
     private static int freeBeside(List<Integer> clientPorts) {
         while (true) {
             int first = LoopbackPorts.free(PORTS_PER_NODE);
@@ -108,11 +124,17 @@ public record ClusterPlan(
                 .append(':')
                 .append(node.monitorPort())
                 .append("\"\n");
+        if (hasSharedStore()) {
+            String routes = nodes.stream()
+                    .map(peer -> "\"nats://" + peer.host() + ":" + peer.peerPort() + '"')
+                    .collect(Collectors.joining(", "));
+            text.append("cluster { listen: \"%s:%d\", routes: [%s] }\n".formatted(node.host(), node.peerPort(), routes));
+        }
         text.append("streaming {\n");
         text.append("  id: ").append(clusterId).append('\n');
         text.append("  dir: \"").append(node.dataDirectory()).append("\"\n");
         streamingSettings.forEach(line -> text.append("  ").append(line).append('\n'));
-        if (nodes.size() > 1) {
+        if (nodes.size() > 1 && !hasSharedStore()) {
             String peers =
                     nodes.stream().map(peer -> '"' + peer.peer() + '"').collect(Collectors.joining(", ", "[", "]"));
             text.append("  cluster {\n    peers: ").append(peers).append('\n');

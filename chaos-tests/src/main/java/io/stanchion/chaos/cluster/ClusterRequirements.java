@@ -34,13 +34,16 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         /** Each node's data is on its own small file system, which can lose power or fill up. */
         DISKS,
         /** Each node's clock and fsync calls go through a libc interposer that can inject faults. */
-        LIBC;
+        LIBC,
+        /** The nodes are a fault-tolerance group on one data directory, and not a Raft cluster. */
+        SHARED_STORE;
 
         private Optional<String> tryOut() {
             return switch (this) {
                 case NETWORKS -> NodeNetworks.skipReason();
                 case LOSSY_LINKS -> LossyLinks.skipReason();
                 case DISKS -> NodeDisks.skipReason();
+                case SHARED_STORE -> Optional.empty();
                 case LIBC -> LibcInterposer.skipReason();
             };
         }

@@ -49,6 +49,21 @@ public final class NodeMonitor {
         return server != null && "Leader".equals(server.path("role").asText());
     }
 
+    /** Whether the node waits in a fault-tolerance group. */
+    public boolean isStandby() {
+        return hasState("FT_STANDBY");
+    }
+
+    /** Whether the node is the active server of a fault-tolerance group. */
+    public boolean isActive() {
+        return hasState("FT_ACTIVE");
+    }
+
+    private boolean hasState(String state) {
+        JsonNode server = tryServer();
+        return server != null && state.equals(server.path("state").asText());
+    }
+
     /** Messages stored by this node's own replica, or -1 when it does not answer. */
     public long storedMessages() {
         JsonNode server = tryServer();

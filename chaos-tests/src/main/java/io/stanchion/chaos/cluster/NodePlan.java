@@ -9,7 +9,14 @@ import java.nio.file.Path;
  * @param peerPort its node-to-node port; the port after it is the node's Raft port
  * @param directory of its configuration and log, and of its data when it has no disk of its own
  */
-public record NodePlan(String id, String host, int clientPort, int monitorPort, int peerPort, Path directory) {
+public record NodePlan(String id, String host, int clientPort, int monitorPort, int peerPort, Path directory, Path dataDirectory) {
+    private static final String DISK = "disk";
+
+    /** The data is below the mount point, because a fresh ext4 is not quite an empty directory. */
+    public NodePlan(String id, String host, int clientPort, int monitorPort, int peerPort, Path directory) {
+        this(id, host, clientPort, monitorPort, peerPort, directory, directory.resolve(DISK).resolve("data"));
+    }
+
     public String clientUrl() {
         return "nats://" + host + ":" + clientPort;
     }
@@ -19,16 +26,20 @@ public record NodePlan(String id, String host, int clientPort, int monitorPort, 
     }
 
     NodePlan at(String address) {
-        return new NodePlan(id, address, clientPort, monitorPort, peerPort, directory);
+        return new NodePlan(id, address, clientPort, monitorPort, peerPort, directory, dataDirectory);
     }
 
     NodePlan onPeerPort(int port) {
-        return new NodePlan(id, host, clientPort, monitorPort, port, directory);
+        return new NodePlan(id, host, clientPort, monitorPort, port, directory, dataDirectory);
+    }
+
+    NodePlan withData(Path shared) {
+        return new NodePlan(id, host, clientPort, monitorPort, peerPort, directory, shared);
     }
 
     /** Where a disk of its own is mounted, if it has one. */
     Path diskDirectory() {
-        return directory.resolve("disk");
+        return directory.resolve(DISK);
     }
 
     Path configFile() {
@@ -37,11 +48,6 @@ public record NodePlan(String id, String host, int clientPort, int monitorPort, 
 
     Path logFile() {
         return directory.resolve("stanchion.log");
-    }
-
-    /** Below the mount point, because a fresh ext4 is not quite an empty directory. */
-    Path dataDirectory() {
-        return diskDirectory().resolve("data");
     }
 
     String peer() {

@@ -87,9 +87,9 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** Waits until {@code /healthz} says ready; fails early, with the end of the log, when the process is gone. */
+    /** Waits until {@code /healthz} says ready, or the node is a standby; fails early, with the end of the log, when the process is gone. */
     public void awaitReady(Duration limit) {
-        boolean ready = Await.tryUntil(limit, () -> !isAlive() || monitor.isReady());
+        boolean ready = Await.tryUntil(limit, () -> !isAlive() || monitor.isReady() || monitor.isStandby());
         if (!isAlive()) {
             throw new NodeException("node " + id() + " ended while it started: " + logTail());
         }

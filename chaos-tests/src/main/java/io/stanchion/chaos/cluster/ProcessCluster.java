@@ -78,6 +78,9 @@ public final class ProcessCluster implements AutoCloseable {
         ClusterPlan plan = ClusterPlan.ofSize(newDirectory(Leftovers.directoryPrefix()), needs.nodes())
                 .withClusterSettings(COMPARE_OFTEN)
                 .withStreamingSettings(needs.settings().toArray(String[]::new));
+        if (needs.has(ClusterRequirements.Part.SHARED_STORE)) {
+            plan = plan.withSharedStore();
+        }
         return started(
                 new ProcessCluster(HostResources.make(variant.satisfying(needs).applyTo(plan), needs)));
     }
@@ -96,6 +99,32 @@ public final class ProcessCluster implements AutoCloseable {
 
     public void awaitReady(Duration limit) {
         nodes.forEach(node -> node.awaitReady(limit));
+        if (hasSharedStore()) {
+            var unused = awaitActive(nodes, limit);
+        }
+    }
+
+    /** Whether the nodes are a fault-tolerance group on one data directory. */
+    public boolean hasSharedStore() {
+        return plan.hasSharedStore();
+    }
+
+    /**
+     * Waits until one of these members of a fault-tolerance group serves clients.
+     *
+     * @throws NodeException if none does, or if two are active
+     */
+    public NodeProcess awaitActive(List<NodeProcess> members, Duration limit) {
+        List<NodeProcess> active = new ArrayList<>();
+        boolean isServed = Await.tryUntil(limit, () -> {
+            active.clear();
+            members.stream().filter(node -> node.monitor().isActive()).forEach(active::add);
+            return active.size() > 1 || active.stream().anyMatch(node -> node.monitor().isReady());
+        });
+        if (!isServed || active.size() > 1) {
+            throw new NodeException(isServed ? "several servers are active" : "no server was active after " + limit.toSeconds() + " s");
+        }
+        return active.get(0);
     }
 
     public List<NodeProcess> nodes() {

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.nemesis;
 
+import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,11 @@ public final class Nemeses {
 
     public static List<Nemesis> all() {
         return ALL;
+    }
+
+    /** Those that run on a fault-tolerance group. */
+    public static List<Nemesis> ofFaultTolerance() {
+        return ALL.stream().filter(nemesis -> nemesis.requirements().parts().contains(ClusterRequirements.Part.SHARED_STORE)).toList();
     }
 
     public static Optional<Nemesis> named(String name) {
@@ -38,6 +44,7 @@ public final class Nemeses {
         all.addAll(LossyNetwork.variants());
         all.add(new ReconnectStorm());
         all.addAll(GcPause.variants());
+        all.addAll(ActiveServerFault.variants());
         return List.copyOf(all);
     }
 }

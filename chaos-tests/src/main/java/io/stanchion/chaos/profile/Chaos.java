@@ -54,6 +54,8 @@ public final class Chaos implements Callable<Integer> {
         SOAK,
         /** All nemeses, repeatedly, until the time is over. Continues an earlier run in the same directory. */
         LONG,
+        /** One round of each nemesis for a fault-tolerance group. */
+        FT,
         /** One round of one nemesis. */
         ONE;
 
@@ -84,7 +86,7 @@ public final class Chaos implements Callable<Integer> {
     @Option(
             names = "--time",
             paramLabel = "S",
-            description = "Seconds of each round (soak: 6, one: 20), or of the whole run (long: 7200).")
+            description = "Seconds of each round (soak: 6, ft and one: 20), or of the whole run (long: 7200).")
     private long seconds;
 
     @Option(names = "--tls", description = "For profile one: mutual TLS between the nodes.")
@@ -136,6 +138,7 @@ public final class Chaos implements Callable<Integer> {
         return switch (profile) {
             case CI -> RoundMatrix.GATE.stream().filter(round -> able.contains(round.nemesis()));
             case SOAK -> RoundMatrix.cycle(able, seed, timeOr(6)).limit(able.size());
+            case FT -> RoundMatrix.cycle(able, seed, timeOr(20)).limit(able.size());
             case LONG -> {
                 long end = System.nanoTime() + timeOr(7200).toNanos();
                 yield RoundMatrix.cycle(able, seed, Duration.ofSeconds(40))
@@ -206,6 +209,7 @@ public final class Chaos implements Callable<Integer> {
         List<Nemesis> wanted = switch (profile) {
             case CI -> RoundMatrix.GATE.stream().map(RoundPlan::nemesis).toList();
             case SOAK, LONG -> Nemeses.all();
+            case FT -> Nemeses.ofFaultTolerance();
             case ONE ->
                 List.of(Nemeses.named(nemesisName)
                         .orElseThrow(() -> new ClusterException("there is no nemesis \"" + nemesisName + "\", only "

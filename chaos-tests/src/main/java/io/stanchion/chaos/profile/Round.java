@@ -148,6 +148,14 @@ final class Round {
             findings.add(new Finding(
                     "rest", "deliveries went on for a minute after the last publish was answered", List.of()));
         }
+        if (!cluster.hasSharedStore()) {
+            awaitEqualCounts(cluster);
+            readReplicaStatuses(cluster);
+        }
+        clients.get(new Random(settings.plan().seed()).nextInt(clients.size())).kill();
+    }
+
+    private void awaitEqualCounts(ProcessCluster cluster) {
         boolean areEven = Await.tryUntil(
                 settings.readyMax(),
                 () -> cluster.nodes().stream()
@@ -158,8 +166,6 @@ final class Round {
         if (!areEven) {
             throw new NodeException("the nodes never reach the same number of messages");
         }
-        readReplicaStatuses(cluster);
-        clients.get(new Random(settings.plan().seed()).nextInt(clients.size())).kill();
     }
 
     /** The nodes compare their digests every few seconds, as long as the state changes. */
@@ -192,8 +198,13 @@ final class Round {
 
     private List<NodeStore> readStores(ProcessCluster cluster) throws IOException {
         List<NodeStore> stores = new ArrayList<>();
+        List<NodeProcess> standbys = cluster.hasSharedStore()
+                ? cluster.followersOf(cluster.awaitActive(cluster.nodes(), settings.readyMax()))
+                : List.of();
+        standbys.forEach(NodeProcess::kill); // first, or they would take over
+        List<NodeProcess> owners = cluster.nodes().stream().filter(node -> !standbys.contains(node)).toList();
         askedMillis = System.currentTimeMillis();
-        for (NodeProcess node : cluster.nodes()) {
+        for (NodeProcess node : owners) {
             int status = node.terminate(Duration.ofSeconds(30));
             keepLog(node);
             if (status != 0) {
@@ -204,7 +215,7 @@ final class Round {
             }
         }
         doneMillis = System.currentTimeMillis();
-        for (NodeProcess node : cluster.nodes()) {
+        for (NodeProcess node : owners) {
             stores.add(NodeStore.read(node.id(), node.dataDirectory()));
         }
         return stores;

@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
 public enum Targets {
     LEADER("leader"),
     FOLLOWER("follower"),
+    /** Of a fault-tolerance group. */
+    ACTIVE("active"),
     ANY("any"),
     /** The largest minority, with the leader in it. */
     MINORITY("minority"),
@@ -39,6 +41,7 @@ public enum Targets {
         return switch (this) {
             case LEADER -> List.of(cluster.awaitLeader(LEADER_TIMEOUT));
             case FOLLOWER -> some(cluster.followersOf(cluster.awaitLeader(LEADER_TIMEOUT)), 1, random);
+            case ACTIVE -> List.of(cluster.awaitActive(cluster.nodes(), LEADER_TIMEOUT));
             case ANY -> some(cluster.nodes(), 1, random);
             case MINORITY -> minority(cluster, random);
             case MAJORITY -> some(cluster.nodes(), cluster.nodes().size() / 2 + 1, random);

@@ -6,6 +6,7 @@ import io.stanchion.node.cli.process.EndpointFile;
 import io.stanchion.node.cli.process.ProcessFiles;
 import io.stanchion.node.cli.process.ProcessSignals;
 import io.stanchion.node.cli.process.ShutdownWatchdog;
+import io.stanchion.node.cli.training.StandbyWarmUp;
 import io.stanchion.node.cluster.ListenAddresses;
 import io.stanchion.node.cluster.membership.RemovedNodeException;
 import io.stanchion.node.config.InvalidConfigException;
@@ -71,6 +72,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     private final ProcessFiles files;
     private final AtomicInteger status = new AtomicInteger(STATUS_STOPPED);
     private final AtomicBoolean isFaulty = new AtomicBoolean();
+    private final AtomicBoolean isCold = new AtomicBoolean(true);
 
     /** Where the configuration comes from, to be read once more. */
     interface ConfigSource {
@@ -280,6 +282,13 @@ final class NodeProcess implements NodeSupervisor.Host {
     private static String reason(Throwable e) {
         String message = e.getMessage();
         return !(e instanceof IOException) || message == null ? e.toString() : message;
+    }
+
+    @Override
+    public void onStandby() {
+        if (isCold.compareAndSet(true, false)) {
+            StandbyWarmUp.begin();
+        }
     }
 
     @Override

@@ -147,6 +147,14 @@ public final class LogCheck {
                         .toList();
     }
 
+    /** The segment that Ratis writes to, if there is one. */
+    static List<LogSegmentFile> openSegments(Path raft) throws IOException {
+        Optional<Path> current = current(raft);
+        return current.isEmpty()
+                ? List.of()
+                : segments(current.get()).stream().filter(LogSegmentFile::isOpen).toList();
+    }
+
     /** Deletes all entries, but not the vote and the members. */
     static void deleteSegments(Path raft) throws IOException {
         Optional<Path> current = current(raft);

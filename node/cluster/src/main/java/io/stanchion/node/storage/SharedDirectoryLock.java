@@ -3,15 +3,19 @@ package io.stanchion.node.storage;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The right to be active on a shared data directory: a file lock, and a lease for the case that the lock fails.
@@ -21,8 +25,11 @@ import org.jspecify.annotations.Nullable;
  * writes its ID, and waits for that time before it reads the log. So it reads every entry that the old owner has acknowledged.
  */
 public final class SharedDirectoryLock implements StoreLock {
+    private static final Logger log = LoggerFactory.getLogger(SharedDirectoryLock.class);
+
     static final String LOCK_FILE = "ft-lock";
     static final String OWNER_FILE = "ft-owner";
+    private static final String SEGMENT_COPY = "ft-segment" + DurableFile.NEXT;
 
     /** Longer than the interval of {@link #verify}, so that {@link #guardWrite} rarely reads the file. Adds to each failover. */
     static final Duration LEASE = Duration.ofMillis(400);
@@ -58,7 +65,7 @@ public final class SharedDirectoryLock implements StoreLock {
     }
 
     static boolean isOwn(String name) {
-        return name.equals(LOCK_FILE) || name.equals(OWNER_FILE);
+        return name.equals(LOCK_FILE) || name.equals(OWNER_FILE) || name.equals(SEGMENT_COPY);
     }
 
     @Override
@@ -101,6 +108,28 @@ public final class SharedDirectoryLock implements StoreLock {
         }
         TimeUnit.NANOSECONDS.sleep(earlierLeaseEndNanos - nanoTime.getAsLong());
         verify();
+        try (DirectoryLock unused = DirectoryLock.take(root)) { // a server without ft_group may be writing
+            detachOpenSegment();
+        }
+    }
+
+    /** Replaces the open segment with a copy. A write that the old owner had begun then goes to a file that is no longer part of the log. */
+    private void detachOpenSegment() throws IOException {
+        Path copy = root.resolve(SEGMENT_COPY);
+        for (LogSegmentFile segment : LogCheck.openSegments(DataDirectory.logIn(root))) {
+            try {
+                Files.copy(segment.path(), copy, StandardCopyOption.REPLACE_EXISTING);
+                try (FileChannel file = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+                    file.force(true);
+                }
+            } catch (IOException e) { // a full disk must not keep the group down
+                log.warn("cannot copy {}, so it is used as it is: {}", segment.path(), IoErrors.of(e));
+                Files.deleteIfExists(copy);
+                continue;
+            }
+            Files.move(copy, segment.path(), StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.syncDirectory(segment.path().resolveSibling("."));
+        }
     }
 
     @Override

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param secret authenticates the probe for rivals; may be empty
  * @param routeListener where this member answers the probe; null if it does not listen
  * @param routes where the other members answer the probe; may include this member
+ * @param isAdvertised whether the active server may tell its clients the address of this member
  */
 public record FaultToleranceConfig(
-        String group, boolean hasStandbys, Secret secret, @Nullable HostPort routeListener, List<HostPort> routes) {
+        String group, boolean hasStandbys, Secret secret, @Nullable HostPort routeListener, List<HostPort> routes, boolean isAdvertised) {
     public boolean isOn() {
         return !group.isEmpty();
     }

@@ -19,7 +19,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -131,11 +133,21 @@ final class LocalNodes {
     static Found findAny(@Nullable String configFile) throws IOException {
         long end = System.nanoTime() + START_NANOS_MAX;
         List<Running> running = awaitCandidates(configFile);
-        while (running.stream().anyMatch(Running::isStarting) && System.nanoTime() - end < 0) {
+        while (isAnyStarting(running) && System.nanoTime() - end < 0) {
             pause();
             running = candidates(configFile);
         }
         return chooseAny(running);
+    }
+
+    /** A standby does not count while another member of its group serves. */
+    private static boolean isAnyStarting(List<Running> running) {
+        return running.stream()
+                .filter(Running::isStarting)
+                .anyMatch(starting -> running.stream()
+                        .noneMatch(other -> other.address.port() > 0
+                                && other.contact.store() != NodeConfig.Store.MEMORY
+                                && other.contact.directory().equals(starting.contact.directory())));
     }
 
     private static List<Running> awaitCandidates(@Nullable String configFile) throws IOException {
@@ -276,13 +288,20 @@ final class LocalNodes {
 
     static Found chooseAny(List<Running> running) throws IOException {
         List<Running> askable =
-                running.stream().filter(each -> each.address.port() > 0).toList();
+                oneForEachPort(running.stream().filter(each -> each.address.port() > 0).toList());
         if (askable.isEmpty() && !running.isEmpty()) {
             throw new IOException(
                     "the node on this machine cannot be asked: it is still starting (see /healthz), or this user must not read its"
                             + " data directory");
         }
         return askable.isEmpty() ? choose(askable) : only(askable);
+    }
+
+    /** The members of a fault-tolerance group share their directory, so they all lead to the port of the active server. */
+    private static List<Running> oneForEachPort(List<Running> running) {
+        Map<PeerAddress, Running> byAddress = new LinkedHashMap<>();
+        running.forEach(each -> byAddress.putIfAbsent(each.address, each));
+        return List.copyOf(byAddress.values());
     }
 
     /** The nodes of the only cluster that has nodes on this machine. */

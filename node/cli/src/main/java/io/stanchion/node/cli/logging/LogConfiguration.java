@@ -34,7 +34,7 @@ final class LogConfiguration extends AbstractConfiguration {
         Appender appender = newAppender();
         appender.start();
         addAppender(appender);
-        getRootLogger().addAppender(appender, null, null);
+        getRootLogger().addAppender(appender, null, MutedThreads.newFilter());
         getRootLogger().setLevel(Level.WARN); // libraries
         // These loggers warn repeatedly; this node logs the same once.
         setLevel(

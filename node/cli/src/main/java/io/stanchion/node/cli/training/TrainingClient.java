@@ -59,9 +59,10 @@ final class TrainingClient implements AutoCloseable {
         }
     }
 
-    static TrainingClient connect(int port, String cluster) throws IOException, InterruptedException, TimeoutException {
+    /** @param token empty if the server needs no login */
+    static TrainingClient connect(int port, String token, String cluster) throws IOException, InterruptedException, TimeoutException {
         Connection nats = Nats.connect(Options.builder()
-                .server("nats://127.0.0.1:" + port)
+                .server("nats://" + (token.isEmpty() ? "" : token + "@") + "127.0.0.1:" + port)
                 .noReconnect()
                 .build());
         return new TrainingClient(nats, "client-" + port, cluster);

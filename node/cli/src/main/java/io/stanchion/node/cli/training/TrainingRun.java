@@ -72,7 +72,7 @@ public final class TrainingRun {
             Stanchion third = startHere(nodes.get(2));
             for (Node node : nodes) {
                 awaitPort(node.clientPort());
-                try (TrainingClient client = TrainingClient.connect(node.clientPort(), CLUSTER)) {
+                try (TrainingClient client = TrainingClient.connect(node.clientPort(), "", CLUSTER)) {
                     client.work(messages / nodes.size());
                 }
             }

@@ -262,9 +262,10 @@ final class NodeConfigBuilder {
         return values.get(ClusterSettings.CLUSTERED);
     }
 
+    /** The members of a fault-tolerance group are one node, whose ID is in their directory. */
     private String nodeId() {
         String given = values.get(ClusterSettings.NODE_ID);
-        return given.isEmpty() ? STANDALONE : given;
+        return given.isEmpty() || FaultToleranceSettings.hasStandbys(values) ? STANDALONE : given;
     }
 
     private long millis(Setting<Duration> setting) {

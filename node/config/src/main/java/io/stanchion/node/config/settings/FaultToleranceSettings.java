@@ -5,6 +5,7 @@ import io.stanchion.node.config.FaultToleranceConfig;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueTypes;
@@ -46,11 +47,12 @@ public final class FaultToleranceSettings {
                 hasStandbys(values),
                 values.get(SECRET),
                 usesRoutes ? listener(values) : null,
-                usesRoutes ? routes(values) : List.of());
+                usesRoutes ? routes(values) : List.of(),
+ usesRoutes && inBlock(values, "no_advertise").allMatch(FeaturePredicate::isOff));
     }
 
     /** Whether several processes take turns on one store. */
-    static boolean hasStandbys(SettingValues values) {
+    public static boolean hasStandbys(SettingValues values) {
         return !values.get(GROUP).isEmpty() && !values.get(ClusterSettings.CLUSTERED);
     }
 

@@ -75,7 +75,7 @@ class UnsupportedSettingsTest {
             no_advertise                   | true      | warned
             st store                       | sql       | SQL stores are not supported; write FILE
             st store                       | tape      | unsupported store type: TAPE
-            ft_group                       | g         | run three nodes
+            ft_group                       | g         | effective
             sql_source                     | x         | use store: file
             s syslog                       | true      | journald
             r remote_syslog                | x         | journald
@@ -124,7 +124,7 @@ class UnsupportedSettingsTest {
             streaming { sql { %s: true } } | no_caching | warned
             streaming { sql { %s: "root@/x" } } | source | use store: file
             streaming { %s: x } | syslog_name | warned
-            streaming { %s: g } | ft_group ft_group_name | run three nodes
+            streaming { %s: g } | ft_group ft_group_name | effective
             streaming { %s: true } | partitioning | channels are not partitioned
             streaming { %s: tape } | store store_type | unknown store type: tape
             tls { %s: "x.pem" } | cert_file key_file | must be set together
@@ -338,7 +338,7 @@ class UnsupportedSettingsTest {
                 .containsPattern("--max_bytes <value> +bytes of a channel \\(1024000000\\)\n");
         assertThat(FlagHelp.help(Program.NATS_STREAMING_SERVER))
                 .containsPattern("--store <value> +FILE or MEMORY \\(MEMORY\\)\n")
-                .doesNotContain("--routes", "--ft_group", "--cluster_listen", "--cluster ");
+                .doesNotContain("--routes", "--cluster_listen", "--cluster ");
     }
 
     @Test

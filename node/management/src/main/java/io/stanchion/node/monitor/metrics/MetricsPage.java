@@ -30,6 +30,18 @@ public final class MetricsPage {
     public MetricsPage(NodeInfo nodeInfo, NodeView node) {
         this.nodeInfo = nodeInfo;
         this.node = node;
+        FaultToleranceStatus.State state = node.faultTolerance().state();
+        if (state != FaultToleranceStatus.State.STANDBY || nodeInfo.isClustered()) {
+            replica(node); // the zeros of a standby without a replica would set off alerts
+            gateway(node);
+            streaming(node);
+        }
+        faultTolerance(state);
+        process();
+        registry.register(new LabelledCollector(nodeInfo, node));
+    }
+
+    private void replica(NodeView node) {
         gauge(
                 "stanchion_ready",
                 "1 if this node is fit to serve",
@@ -65,11 +77,6 @@ public final class MetricsPage {
                 "Other members of the cluster",
                 () -> node.peers().size());
         gauge("stanchion_peers_connected", "Of these, the nodes connected in both directions", node::connectedPeers);
-        faultTolerance(node);
-        gateway(node);
-        streaming(node);
-        process();
-        registry.register(new LabelledCollector(nodeInfo, node));
     }
 
     private void process() {
@@ -105,11 +112,11 @@ public final class MetricsPage {
                 () -> node.comparison().equalAgeSeconds());
     }
 
-    private void faultTolerance(NodeView node) {
-        if (node.faultTolerance().state() != FaultToleranceStatus.State.OFF) {
+    private void faultTolerance(FaultToleranceStatus.State state) {
+        if (state != FaultToleranceStatus.State.OFF) {
             gauge("stanchion_ft_active", "1 on the active server of a fault-tolerance group, 0 on a standby", () -> node.faultTolerance().isActive() ? 1 : 0);
-            gauge("stanchion_ft_rivals", "1 if another server of the group is active on another store", () -> node.faultTolerance().hasRival() ? 1 : 0);
         }
+            gauge("stanchion_ft_rivals", "1 if another server of the fault-tolerance group is active on another store", () -> node.faultTolerance().hasRival() ? 1 : 0);
     }
 
     private void gateway(NodeView node) {

@@ -11,11 +11,15 @@ export class Refusal extends Error {
   }
 }
 
-async function send(word, options) {
+function send(word, options) {
+  return request(`api/${word}`, options);
+}
+
+async function request(path, options) {
   let response;
   let answer;
   try {
-    response = await fetch(`api/${word}`, {credentials: 'omit', cache: 'no-store', redirect: 'error', ...options});
+    response = await fetch(path, {credentials: 'omit', cache: 'no-store', redirect: 'error', ...options});
     answer = await response.json();
   } catch {
     const problem = response && !response.ok ? `the node has answered with status ${response.status}` : 'the node does not answer';
@@ -31,6 +35,11 @@ async function send(word, options) {
 /** Asks for names and figures, which needs no login. */
 export function ask(word, parameters = {}) {
   return send(`${word}?${new URLSearchParams(parameters)}`, {signal: AbortSignal.timeout(30_000)});
+}
+
+/** Asks for the state of the streaming server, which a standby has too. */
+export function askServer() {
+  return request('streaming/serverz', {signal: AbortSignal.timeout(30_000)});
 }
 
 /** Asks for what only operators may see. */

@@ -1,7 +1,7 @@
 // Asks the node every few seconds, and shows what has changed.
 
 import {createChannel, disconnect, publish} from './actions.js';
-import {ask, Refusal} from './api.js';
+import {ask, askServer, Refusal} from './api.js';
 import {addKeys, ChannelView, channelLink, consumerCard, PROGRESS} from './channel.js';
 import {findOperator, operator} from './dialogs.js';
 import {h, reconcile, setClass, setText, Table} from './dom.js';
@@ -17,7 +17,7 @@ const ATTENTION_SHOWN = 3;
 const FAR_BEHIND_MILLIS = 60_000;
 
 const byId = id => document.getElementById(id);
-const facts = {nodes: [], leader: '', channels: [], consumers: [], clients: [], leftOut: 0};
+const facts = {server: {}, nodes: [], leader: '', channels: [], consumers: [], clients: [], leftOut: 0};
 
 const LISTS = {
   channels: {
@@ -145,12 +145,25 @@ function show() {
 
 // The cluster
 
+/** A process that waits for a shared store. A follower of a cluster has the same state, but it has a role, and data. */
+function isStandby() {
+  return facts.server.state === 'FT_STANDBY' && !facts.server.role;
+}
+
+function role(node) {
+  const plain = (node.role || 'single node').toLowerCase();
+  if (!facts.server.state?.startsWith('FT_')) {
+    return plain;
+  }
+  return facts.server.role ? `${plain}, ${node.role === 'Leader' ? 'active' : 'standby'}` : 'active';
+}
+
 function showNodes() {
   reconcile(byId('nodes'), facts.nodes, node => node.node_id, () => h('div', {class: 'node'}, h('b'), ' ', h('span'), ' ', h('small')), (box, node) => {
     const isWell = node.reached && node.ready && !node.state;
     setClass(box, `node ${isWell ? '' : 'bad'}`);
     setText(box.children[0], node.node_id);
-    setText(box.children[1], isWell ? (node.role || 'single node').toLowerCase() : node.state || 'not ready');
+    setText(box.children[1], isWell ? role(node) : node.state || 'not ready');
     setText(box.children[2], node.reached ? [
       counted(node.connections, 'connection'),
       ...node.entries_behind > 100 ? [`${count(node.entries_behind)} entries behind`] : [],
@@ -182,12 +195,13 @@ function showAttention() {
   setText(section.children[2], listed.length > ATTENTION_SHOWN ? `and ${listed.length - ATTENTION_SHOWN} more; sort the consumers by state or lag to see them` : '');
 
   const troubles = [
-    ...isAnswered ? [] : ['no answer'],
+    ...isAnswered || isStandby() ? [] : ['no answer'],
     ...facts.leader || facts.nodes.length === 0 ? [] : ['no leader'],
     ...sick > 0 ? [`${counted(sick, 'node')} in trouble`] : [],
     ...stuck.length > 0 ? [`${counted(stuck.length, 'consumer')} stuck`] : []
   ];
   const warnings = [
+    ...isStandby() ? ['standby'] : [],
     ...waiting > 0 ? ['waiting for an import, no client is served'] : [],
     ...offline.length > 0 ? [`${counted(offline.length, 'offline durable')} ${offline.length > 1 ? 'up to ' : ''}${counted(offline[0].lag, 'message')} behind`] : [],
     ...slow.length > 0 ? [`${counted(slow.length, 'consumer')} far behind`] : []
@@ -201,8 +215,13 @@ function showAttention() {
 // Questions to the node
 
 async function look() {
-  const [cluster, channels, consumers, clients] = await Promise.allSettled(
-      [ask('cluster'), ask('channels'), ask('durables', {explained: true}), ask('clients')]);
+  const [server, cluster, channels, consumers, clients] = await Promise.allSettled(
+      [askServer(), ask('cluster'), ask('channels'), ask('durables', {explained: true}), ask('clients')]);
+  facts.server = server.value ?? {};
+  if (isStandby()) {
+    Object.assign(facts, {nodes: [], channels: [], consumers: [], clients: []});
+    byId('cluster').textContent = facts.server.cluster_id;
+  }
   if (cluster.status === 'rejected') {
     throw cluster.reason;
   }
@@ -249,7 +268,7 @@ async function refresh() {
     if (!(refusal instanceof Refusal)) {
       throw refusal;
     }
-    showTrouble(`${refusal.message}. What you see may be old; trying again.`);
+    showTrouble(isStandby() ? `${refusal.message}.` : `${refusal.message}. What you see may be old; trying again.`);
   } finally {
     isLooking = false;
     document.body.classList.add('loaded');

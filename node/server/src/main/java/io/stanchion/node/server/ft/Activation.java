@@ -92,13 +92,13 @@ public final class Activation {
             throws IOException, InterruptedException {
         StoreLock lock = closeStack.add("store lock", newLock(config, serverId));
         FaultToleranceConfig group = config.faultTolerance();
-        ClientAddresses clients = NatsServer.addressesOf(config.gateway());
         Member.Builder self = Member.newBuilder()
                 .setClusterId(config.streaming().clusterId())
                 .setGroup(group.group())
                 .setServerId(serverId);
         boolean isExternal = config.streaming().external().isOn();
-        if (!isExternal) {
+        if (group.isAdvertised()) {
+            ClientAddresses clients = NatsServer.addressesOf(config.gateway());
             self.addAllClientUrls(clients.nats()).addAllWebsocketUrls(clients.webSocket());
         }
         GroupProbe probe = new GroupProbe(
