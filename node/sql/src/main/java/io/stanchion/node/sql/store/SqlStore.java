@@ -236,16 +236,25 @@ public final class SqlStore implements StoreLock {
     @Override
     public void verify() throws IOException {
         try {
-            if (!lock.tryRenew()) {
+            if (isOwner && !tryRenew()) {
                 isOwner = false;
                 throw new IOException(lostLock());
             }
             renewedNanos = System.nanoTime();
         } catch (SQLException e) {
-            if (config.faultTolerance().hasStandbys() && isOwner && System.nanoTime() - renewedNanos > LEASE_NANOS) {
+            if (config.faultTolerance().hasStandbys() && System.nanoTime() - renewedNanos > LEASE_NANOS) {
                 isOwner = false;
                 restart.accept("the lock of " + source + " cannot be renewed: " + SqlSource.reason(e));
             }
+        }
+    }
+
+    /** The database may have closed the connection while this process was frozen. */
+    private boolean tryRenew() throws SQLException {
+        try {
+            return lock.tryRenew();
+        } catch (SQLException first) {
+            return lock.tryRenew();
         }
     }
 
