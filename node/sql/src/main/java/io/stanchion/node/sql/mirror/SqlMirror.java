@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class SqlMirror implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqlMirror.class);
     private static final int ANSWER_MILLIS_MAX = 30_000;
+    private static final long BRIEF_MILLIS = 10;
     private static final long POLL_MILLIS = 100;
     private static final long RETRY_MILLIS = 250;
     private static final long CONFLICT_RETRY_MILLIS = 5_000;
@@ -38,7 +39,7 @@ public final class SqlMirror implements AutoCloseable {
 
     private volatile @Nullable SqlConnection connection;
     private volatile boolean isClosed;
-    private volatile int failures;
+    private volatile Health health = Health.UP;
     private volatile long progressNanos;
     private volatile long committedIndex = -1;
 
@@ -47,6 +48,13 @@ public final class SqlMirror implements AutoCloseable {
 
     /** Owned by the thread. */
     private long nextReminderNanos;
+
+    private enum Health {
+        UP,
+        /** One connection has failed, and the next one may work. */
+        RECONNECTING,
+        DOWN
+    }
 
     /** Called on the mirror's thread. */
     public interface Listener {
@@ -78,7 +86,7 @@ public final class SqlMirror implements AutoCloseable {
 
     /** Called on the apply thread, right after the first entry of the term. */
     public synchronized void onLeaderReady(long term) {
-        failures = 0;
+        health = Health.UP;
         progressNanos = System.nanoTime();
         syncedNanos = progressNanos;
         claim = new WriterClaim(target, machine.messages(), term, machine.appliedIndex());
@@ -96,9 +104,9 @@ public final class SqlMirror implements AutoCloseable {
         return claim != null;
     }
 
-    /** Whether this node leads and cannot write. One broken connection does not count, because the next one may work. */
+    /** Whether this node leads and cannot write. */
     public boolean isDown() {
-        return isActive() && (failures > 1 || System.nanoTime() - progressNanos > STALLED_NANOS);
+        return isActive() && (health == Health.DOWN || System.nanoTime() - progressNanos > STALLED_NANOS);
     }
 
     /** For how long the database has been behind this leader; at most the age of the term. */
@@ -110,19 +118,22 @@ public final class SqlMirror implements AutoCloseable {
         try {
             while (!isClosed) {
                 WriterClaim term = claim;
-                pause(term, term == null || machine.appliedClockNanos() == 0 ? POLL_MILLIS / 10 : tryMirror(term));
+                boolean hasOrigin = machine.appliedClockNanos() > 0; // the first command of a log sets it
+                pause(term, term != null && hasOrigin ? tryMirror(term) : BRIEF_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
+    /** Waits for as long as this node does not lead, and otherwise for this time unless the term has ended. */
     private synchronized void pause(@Nullable WriterClaim term, long millis) throws InterruptedException {
         while (claim == null && !isClosed) {
             wait();
         }
-        if (claim == term && !isClosed && millis > 0) {
-            wait(millis);
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        while (claim == term && !isClosed && end - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
         }
     }
 
@@ -146,7 +157,7 @@ public final class SqlMirror implements AutoCloseable {
             log.debug("the mirror has failed", e);
             onFailure(term, e.toString());
         }
-        return failures > 1 ? RETRY_MILLIS : 0;
+        return health == Health.DOWN ? RETRY_MILLIS : 0;
     }
 
     private void mirror(WriterClaim term, MirrorSession session, ChangeFeed feed) throws SQLException, InterruptedException {
@@ -155,28 +166,19 @@ public final class SqlMirror implements AutoCloseable {
             long begin = System.nanoTime();
             session.step();
             progressNanos = System.nanoTime();
-            if (failures > 1) {
+            if (health == Health.DOWN) {
                 log.info("STREAM: sql: {} is written again", target.source());
             }
-            failures = 0;
+            health = Health.UP;
             if (session.isInSync()) {
                 syncedNanos = begin;
-                onCommitted(session.index());
+                committedIndex = session.index();
+                listener.onCommitted(session.index());
             }
             if (!session.hasWork()) {
                 awaitChanges(term, feed, session.index());
             }
         }
-    }
-
-    private void onCommitted(long index) {
-        synchronized (this) {
-            committedIndex = index;
-            if (!target.isStore()) {
-                notifyAll(); // a store has nothing to write when it closes
-            }
-        }
-        listener.onCommitted(index);
     }
 
     private void awaitChanges(WriterClaim term, ChangeFeed feed, long index) throws InterruptedException {
@@ -186,23 +188,26 @@ public final class SqlMirror implements AutoCloseable {
     }
 
     private void onConflict(WriterClaim term, String reason) {
-        failures = Math.max(failures, 1);
-        if (target.isStore()) {
-            failures++;
-        } else {
-            onFailure(term, "it is left unchanged, because " + reason + "; point sql_mirror at an empty database, or drop all its tables");
+        if (!target.isStore()) {
+            onOutage(term, "it is left unchanged, because " + reason + "; point sql_mirror at an empty database, or drop all its tables");
         }
+        health = Health.DOWN;
         listener.onConflict(reason);
     }
 
     private void onFailure(WriterClaim term, String reason) {
-        if (claim != term || isClosed) {
-            return;
-        }
-        failures = Math.min(failures, 2) + 1;
-        if (failures == 1) {
+        if (health != Health.UP) {
+            onOutage(term, reason);
+        } else if (claim == term && !isClosed) {
+            health = Health.RECONNECTING;
             log.info("STREAM: sql: connecting to {} again: {}", target.source(), reason);
-        } else if (failures == 2 || System.nanoTime() - nextReminderNanos >= 0) {
+        }
+    }
+
+    private void onOutage(WriterClaim term, String reason) {
+        boolean isNews = health != Health.DOWN || System.nanoTime() - nextReminderNanos >= 0;
+        if (claim == term && !isClosed && isNews) {
+            health = Health.DOWN;
             nextReminderNanos = System.nanoTime() + REMINDER_NANOS;
             String effect = target.isStore() ? "publishes are refused" : "the mirror falls behind";
             log.error("STREAM: sql: {} until {} can be written: {}", effect, target.source(), reason);
@@ -228,7 +233,7 @@ public final class SqlMirror implements AutoCloseable {
     private synchronized void awaitLastChanges() throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS_MAX);
         while (!target.isStore() && isActive() && !isDown() && committedIndex < machine.appliedIndex() && end - System.nanoTime() > 0) {
-            wait(POLL_MILLIS);
+            wait(BRIEF_MILLIS);
         }
     }
 }
