@@ -13,13 +13,24 @@ import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
 import io.nats.streaming.SubscriptionOptions;
+import io.stanchion.gateway.stan.StanSubjects;
+import io.stanchion.node.cli.backup.BackupDirectory;
+import io.stanchion.node.cli.backup.BackupReader;
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.TestDatabase;
+import io.stanchion.node.sql.row.ChannelRow;
+import io.stanchion.node.sql.row.PayloadEncryption;
+import io.stanchion.node.sql.row.RowWriter;
+import io.stanchion.node.sql.row.StateRows;
 import io.stanchion.node.sql.transfer.DirectoryLoader;
+import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.Channel;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.store.codec.MessageReader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
@@ -29,7 +40,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -243,9 +256,56 @@ class SqlTransferIT {
                 database, "-ns=" + url, "-clustered", "-cluster_node_id=" + node, "-cluster_peers=" + peers, "-cluster_log_path=" + root.resolve(node)));
     }
 
-    private static void load(TestNode node, TestDatabase database) throws Exception {
+    private static void restartFrom(TestDatabase database, TestNode node) throws Exception {
+        node.stopAbruptly();
+        node.loseData();
         NodeConfig config = new ConfigLoader(Program.STANCHION).loadAny(node.file().toString());
         new DirectoryLoader(config, node.data()).load(database.sqlSource(), "", List.of());
+        node.start();
+        node.awaitReady();
+    }
+
+    @Soak
+    @Test
+    void shouldLetASessionAndItsSubscriptionContinueAfterALoad() throws Exception {
+        TestDatabase database = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        try (TestCluster cluster = startCluster(1);
+                StanClients clients = new StanClients(cluster)) {
+            StreamingConnection alice = clients.open("alice", cluster.awaitLeader());
+            Received received = ClusterTestBase.subscribe(alice, "orders", options().manualAcks().maxInFlight(1).ackWait(Duration.ofHours(1)));
+            publish(alice, "orders", "m1");
+            publish(alice, "orders", "m2");
+            received.awaitTexts("m1");
+            run(0, cluster, "backup", root.toString());
+            try (BackupDirectory backups = BackupDirectory.openToRead(root)) {
+                BackupReader.read(backups, backups.latest(Instant.MAX), Encryption.off(), (state, messages) -> writeWithSession(database, state, messages));
+            }
+
+            restartFrom(database, cluster.nodes().get(0));
+
+            received.awaitTexts("m1", "m1");
+            received.ackAll();
+            received.awaitTexts("m1", "m1", "m2");
+            publish(alice, "orders", "m3");
+        }
+    }
+
+    private static ChannelRow writeWithSession(TestDatabase database, MachineState state, MessageReader messages) throws IOException {
+        try (java.sql.Connection connection = database.sqlSource().connect();
+                RowWriter writer = new RowWriter(database.sqlSource(), connection, PayloadEncryption.NONE)) {
+            Channel orders = state.channel("orders");
+            ChannelRow row = StateRows.channel(orders, 1);
+            writer.putServerInfo(OldSqlServer.CLUSTER, StanSubjects.DISCOVER_PREFIX);
+            writer.putChannels(List.of(row));
+            writer.addMessages(row, messages, orders.id(), orders.first(), orders.last());
+            writer.putClients(List.of(StateRows.client(state.session("alice"))));
+            writer.putSubscriptions(StateRows.subscriptions(orders.consumers().iterator().next(), 1, true));
+            writer.flush();
+            connection.commit();
+            return row;
+        } catch (SQLException e) {
+            throw new IOException(e);
+        }
     }
 
     @Soak
@@ -257,10 +317,7 @@ class SqlTransferIT {
         try (TestCluster cluster = TestCluster.start(1);
                 StanClients clients = new StanClients(cluster)) {
             TestNode node = cluster.nodes().get(0);
-            node.stopAbruptly();
-            node.loseData();
-            load(node, source);
-            node.start();
+            restartFrom(source, node);
 
             StreamingConnection alice = clients.open("alice", node);
             publish(alice, "orders", "m7");

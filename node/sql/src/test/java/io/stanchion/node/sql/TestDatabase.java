@@ -50,7 +50,7 @@ public record TestDatabase(Dialect dialect, int port, String name) implements Au
         }
     }
 
-    /** @param table may be followed by a WHERE clause */
+    /** Counts the rows of a table, whose name may be followed by a WHERE clause. */
     public long count(String table) throws SQLException {
         try (Connection connection = sqlSource().connect();
                 Statement statement = connection.createStatement();
