@@ -33,7 +33,10 @@ final class OldSqlServer implements AutoCloseable {
 
     static ProcessBuilder command(TestDatabase database, String... flags) {
         ProcessBuilder command = ExternalProgram.NATS_STREAMING_SERVER.command(
-                "-cid=" + CLUSTER, "-store=SQL", "-sql_driver=" + database.driver(), "-sql_source=" + database.source());
+                "-cid=" + CLUSTER,
+                "-store=SQL",
+                "-sql_driver=" + database.driver(),
+                "-sql_source=" + database.source());
         command.command().addAll(List.of(flags));
         return command;
     }
@@ -46,7 +49,10 @@ final class OldSqlServer implements AutoCloseable {
                 .errorListener(new io.nats.client.ErrorListener() {})
                 .build());
         connections.add(nats);
-        return NatsStreaming.connect(CLUSTER, clientId, new Options.Builder().natsConn(nats).connectWait(TIMEOUT).build());
+        return NatsStreaming.connect(
+                CLUSTER,
+                clientId,
+                new Options.Builder().natsConn(nats).connectWait(TIMEOUT).build());
     }
 
     /** Sessions that were not closed stay in the database. */

@@ -71,7 +71,9 @@ class SqlTransferIT {
         }
         StringWriter out = new StringWriter();
         CommandLine commands = CommandTree.create().setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
-        assertThat(commands.execute(arguments.toArray(String[]::new))).as(out.toString()).isEqualTo(status);
+        assertThat(commands.execute(arguments.toArray(String[]::new)))
+                .as(out.toString())
+                .isEqualTo(status);
         assertThat(out.toString()).doesNotContain(TestDatabase.PASSWORD);
         return out.toString().replaceAll("\\s+", " ");
     }
@@ -84,15 +86,22 @@ class SqlTransferIT {
     }
 
     /** @param group empty for a plain durable */
-    private static Subscription subscribe(StreamingConnection session, String group, Received received) throws Exception {
-        SubscriptionOptions options = options().durableName("d").deliverAllAvailable().manualAcks().ackWait(Duration.ofHours(1)).build();
+    private static Subscription subscribe(StreamingConnection session, String group, Received received)
+            throws Exception {
+        SubscriptionOptions options = options()
+                .durableName("d")
+                .deliverAllAvailable()
+                .manualAcks()
+                .ackWait(Duration.ofHours(1))
+                .build();
         return group.isEmpty()
                 ? session.subscribe("orders", received, options)
                 : session.subscribe("orders", group, received, options);
     }
 
     /** Lets a durable and a durable queue group receive exactly these messages, acknowledge some, and close. */
-    private static List<Message> consume(StreamingConnection session, List<Long> acknowledged, String... expected) throws Exception {
+    private static List<Message> consume(StreamingConnection session, List<Long> acknowledged, String... expected)
+            throws Exception {
         Received received = new Received();
         for (String group : List.of("", "workers")) {
             received = new Received();
@@ -110,7 +119,9 @@ class SqlTransferIT {
 
     /** Leaves messages 2 to 6, of which the durables have 2 and 4 pending and have not seen 6, and a channel whose messages have expired. */
     private List<Message> fillWithTheOldServer(TestDatabase database, List<String> more) throws Exception {
-        Path limits = Files.writeString(root.resolve("old.conf"), "store_limits { channels { brief { max_age: \"50ms\" }, orders { max_msgs: 5 } } }");
+        Path limits = Files.writeString(
+                root.resolve("old.conf"),
+                "store_limits { channels { brief { max_age: \"50ms\" }, orders { max_msgs: 5 } } }");
         List<String> flags = new ArrayList<>(more);
         flags.add("-sc=" + limits);
         try (OldSqlServer old = new OldSqlServer(database.createOldSchema(), flags)) {
@@ -134,7 +145,8 @@ class SqlTransferIT {
     @Soak
     @ParameterizedTest
     @CsvSource({"POSTGRES, 3, true, CHACHA", "MYSQL, 1, true, ''", "MYSQL, 3, false, AES"})
-    void shouldDoSoWithEachDatabaseAndEachOptionOfTheOldServer(Dialect dialect, int nodes, boolean noCaching, String cipher) throws Exception {
+    void shouldDoSoWithEachDatabaseAndEachOptionOfTheOldServer(
+            Dialect dialect, int nodes, boolean noCaching, String cipher) throws Exception {
         moveInAndBack(dialect, nodes, noCaching, cipher);
     }
 
@@ -151,10 +163,13 @@ class SqlTransferIT {
         try (TestCluster cluster = startCluster(nodes);
                 StanClients clients = new StanClients(cluster)) {
             if (!cipher.isEmpty()) {
-                assertThat(run(1, cluster, "import", "--sql", source.source())).contains("look encrypted", "--sql SOURCE1");
-                assertThat(run(1, cluster, "import", "--sql", source.source(), "--encryption-key=wrong")).contains("with this key");
+                assertThat(run(1, cluster, "import", "--sql", source.source()))
+                        .contains("look encrypted", "--sql SOURCE1");
+                assertThat(run(1, cluster, "import", "--sql", source.source(), "--encryption-key=wrong"))
+                        .contains("with this key");
             }
-            assertThat(run(0, cluster, "import", "--sql", source.source(), key)).contains("brief 0 - 0", "orders 5 2..6 2");
+            assertThat(run(0, cluster, "import", "--sql", source.source(), key))
+                    .contains("brief 0 - 0", "orders 5 2..6 2");
             run(0, cluster, "import", "--sql", source.source(), key, "--verify");
             StreamingConnection alice = clients.open("alice", cluster.awaitLeader());
             consume(alice, List.of(2L, 6L), "m2", "m4", "m6");
@@ -163,7 +178,8 @@ class SqlTransferIT {
 
             String chosen = "--encryption-cipher=" + (cipher.isEmpty() ? "AES" : cipher);
             assertThat(run(1, cluster, "export", "--sql", target.source())).contains("--create-tables");
-            assertThat(run(0, cluster, "export", "--sql", target.source(), "--create-tables", key, chosen)).contains("orders 6 2..7 2");
+            assertThat(run(0, cluster, "export", "--sql", target.source(), "--create-tables", key, chosen))
+                    .contains("orders 6 2..7 2");
             assertThat(run(1, cluster, "export", "--sql", source.source())).contains("is not empty");
             assertThat(source.count("Messages")).isEqualTo(5);
         }
@@ -191,7 +207,8 @@ class SqlTransferIT {
             fillWithTheOldServer(source, List.of());
             source.execute("DELETE FROM Messages WHERE seq = 3", "UPDATE Messages SET data = 'x' WHERE seq = 5");
 
-            assertThat(run(1, cluster, "import", "--sql", source.source())).contains("message 3 is missing", "--skip-corrupt");
+            assertThat(run(1, cluster, "import", "--sql", source.source()))
+                    .contains("message 3 is missing", "--skip-corrupt");
             assertThat(run(0, cluster, "import", "--sql", source.source(), "--skip-corrupt"))
                     .contains("orders 5 2..6 2", "2 messages were missing or corrupt");
         }
@@ -212,7 +229,8 @@ class SqlTransferIT {
 
             String[] export = {"export", "--sql", target.source(), "--backup", backups, "--not-encrypted"};
             assertThat(run(1, cluster, Arrays.copyOf(export, 5))).contains("--not-encrypted");
-            assertThat(run(1, cluster, "export", "--sql", target.source(), "--not-encrypted", "--account=NONE")).contains("has no channels");
+            assertThat(run(1, cluster, "export", "--sql", target.source(), "--not-encrypted", "--account=NONE"))
+                    .contains("has no channels");
             assertThat(run(1, cluster, export)).contains("nothing was exported", "LONGBLOB");
             target.execute("ALTER TABLE Messages MODIFY data LONGBLOB");
             assertThat(run(0, cluster, export)).contains("orders 2 1..2 0");
@@ -226,7 +244,8 @@ class SqlTransferIT {
         TestDatabase b = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
         int port = LoopbackPorts.free(1);
         String url = "nats://127.0.0.1:" + port;
-        try (ChildProcess nats = new ChildProcess(ExternalProgram.NATS_SERVER.command("-a", "127.0.0.1", "-p", "" + port))) {
+        try (ChildProcess nats =
+                new ChildProcess(ExternalProgram.NATS_SERVER.command("-a", "127.0.0.1", "-p", "" + port))) {
             nats.awaitOutput("Server is ready");
             try (ChildProcess nodeA = startOldNode(a, url, "a", "b,c");
                     ChildProcess nodeB = startOldNode(b, url, "b", "a,c");
@@ -245,21 +264,36 @@ class SqlTransferIT {
 
         try (TestCluster cluster = startCluster(1);
                 StanClients clients = new StanClients(cluster)) {
-            assertThat(run(1, cluster, "import", "--sql", a.source())).contains("--sql SOURCE1 --sql SOURCE2", "--raft-log LOG2");
-            run(0, cluster, "import", "--sql", a.source(), "--sql", b.source(), "--raft-log=" + root.resolve("a") + "," + root.resolve("b"));
+            assertThat(run(1, cluster, "import", "--sql", a.source()))
+                    .contains("--sql SOURCE1 --sql SOURCE2", "--raft-log LOG2");
+            run(
+                    0,
+                    cluster,
+                    "import",
+                    "--sql",
+                    a.source(),
+                    "--sql",
+                    b.source(),
+                    "--raft-log=" + root.resolve("a") + "," + root.resolve("b"));
             consume(clients.open("alice", cluster.awaitLeader()), List.of(), "m2", "m3");
         }
     }
 
     private ChildProcess startOldNode(TestDatabase database, String url, String node, String peers) throws IOException {
         return new ChildProcess(OldSqlServer.command(
-                database, "-ns=" + url, "-clustered", "-cluster_node_id=" + node, "-cluster_peers=" + peers, "-cluster_log_path=" + root.resolve(node)));
+                database,
+                "-ns=" + url,
+                "-clustered",
+                "-cluster_node_id=" + node,
+                "-cluster_peers=" + peers,
+                "-cluster_log_path=" + root.resolve(node)));
     }
 
     private static void restartFrom(TestDatabase database, TestNode node) throws Exception {
         node.stopAbruptly();
         node.loseData();
-        NodeConfig config = new ConfigLoader(Program.STANCHION).loadAny(node.file().toString());
+        NodeConfig config =
+                new ConfigLoader(Program.STANCHION).loadAny(node.file().toString());
         new DirectoryLoader(config, node.data()).load(database.sqlSource(), "", List.of());
         node.start();
         node.awaitReady();
@@ -272,13 +306,18 @@ class SqlTransferIT {
         try (TestCluster cluster = startCluster(1);
                 StanClients clients = new StanClients(cluster)) {
             StreamingConnection alice = clients.open("alice", cluster.awaitLeader());
-            Received received = ClusterTestBase.subscribe(alice, "orders", options().manualAcks().maxInFlight(1).ackWait(Duration.ofHours(1)));
+            Received received = ClusterTestBase.subscribe(
+                    alice, "orders", options().manualAcks().maxInFlight(1).ackWait(Duration.ofHours(1)));
             publish(alice, "orders", "m1");
             publish(alice, "orders", "m2");
             received.awaitTexts("m1");
             run(0, cluster, "backup", root.toString());
             try (BackupDirectory backups = BackupDirectory.openToRead(root)) {
-                BackupReader.read(backups, backups.latest(Instant.MAX), Encryption.off(), (state, messages) -> writeWithSession(database, state, messages));
+                BackupReader.read(
+                        backups,
+                        backups.latest(Instant.MAX),
+                        Encryption.off(),
+                        (state, messages) -> writeWithSession(database, state, messages));
             }
 
             restartFrom(database, cluster.nodes().get(0));
@@ -290,7 +329,8 @@ class SqlTransferIT {
         }
     }
 
-    private static ChannelRow writeWithSession(TestDatabase database, MachineState state, MessageReader messages) throws IOException {
+    private static ChannelRow writeWithSession(TestDatabase database, MachineState state, MessageReader messages)
+            throws IOException {
         try (java.sql.Connection connection = database.sqlSource().connect();
                 RowWriter writer = new RowWriter(database.sqlSource(), connection, PayloadEncryption.NONE)) {
             Channel orders = state.channel("orders");
@@ -299,7 +339,8 @@ class SqlTransferIT {
             writer.putChannels(List.of(row));
             writer.addMessages(row, messages, orders.id(), orders.first(), orders.last());
             writer.putClients(List.of(StateRows.client(state.session("alice"))));
-            writer.putSubscriptions(StateRows.subscriptions(orders.consumers().iterator().next(), 1, true));
+            writer.putSubscriptions(
+                    StateRows.subscriptions(orders.consumers().iterator().next(), 1, true));
             writer.flush();
             connection.commit();
             return row;

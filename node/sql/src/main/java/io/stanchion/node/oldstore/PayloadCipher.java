@@ -75,7 +75,8 @@ public final class PayloadCipher {
         if (payload.length < OVERHEAD) {
             throw new GeneralSecurityException("too short to be encrypted");
         }
-        return cipher(Cipher.DECRYPT_MODE, payload).doFinal(payload, 1 + NONCE_LENGTH, payload.length - 1 - NONCE_LENGTH);
+        return cipher(Cipher.DECRYPT_MODE, payload)
+                .doFinal(payload, 1 + NONCE_LENGTH, payload.length - 1 - NONCE_LENGTH);
     }
 
     /** Encrypts with a random nonce. An empty payload stays empty, as in the old server. */

@@ -33,7 +33,8 @@ public record StoredConsumer(List<Member> members) {
             if (state.getQueueGroup().isEmpty()) {
                 consumers.add(new StoredConsumer(List.of(member)));
             } else if (state.getClientId().isEmpty() || clients == null || clients.contains(state.getClientId())) {
-                groups.computeIfAbsent(state.getIsDurable() + " " + state.getQueueGroup(), name -> new ArrayList<>()).add(member);
+                groups.computeIfAbsent(state.getIsDurable() + " " + state.getQueueGroup(), name -> new ArrayList<>())
+                        .add(member);
             }
         }
         groups.values().forEach(members -> consumers.add(new StoredConsumer(members)));
@@ -58,7 +59,10 @@ public record StoredConsumer(List<Member> members) {
     }
 
     public long lastSent() {
-        return members.stream().mapToLong(member -> member.state.getLastSent()).max().orElse(0);
+        return members.stream()
+                .mapToLong(member -> member.state.getLastSent())
+                .max()
+                .orElse(0);
     }
 
     /** @param morePending what may be pending besides the messages of the members */

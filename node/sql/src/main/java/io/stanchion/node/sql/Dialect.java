@@ -63,11 +63,14 @@ public enum Dialect {
             case POSTGRES ->
                 insert + " ON CONFLICT (" + String.join(", ", keys) + ") DO UPDATE SET "
                         + assignments(others, column -> "EXCLUDED." + column);
-            case MYSQL -> insert + " ON DUPLICATE KEY UPDATE " + assignments(others, column -> "VALUES(" + column + ")");
+            case MYSQL ->
+                insert + " ON DUPLICATE KEY UPDATE " + assignments(others, column -> "VALUES(" + column + ")");
         };
     }
 
     private static String assignments(List<String> columns, UnaryOperator<String> value) {
-        return columns.stream().map(column -> column + " = " + value.apply(column)).collect(Collectors.joining(", "));
+        return columns.stream()
+                .map(column -> column + " = " + value.apply(column))
+                .collect(Collectors.joining(", "));
     }
 }

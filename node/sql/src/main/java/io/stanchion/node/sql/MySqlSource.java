@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** Translates the data source names of go-sql-driver/mysql, {@code u:p@tcp(h:3306)/d?tls=true}, for the drivers of MariaDB and MySQL. */
 final class MySqlSource {
     /** The password is not escaped: it ends at the last at sign before the last slash. */
-    private static final Pattern FORM = Pattern.compile(
-            "(?:([^:]*)(?::(.*))?@)?(\\w*)(?:\\(([^)]*)\\))?/([^/?@]*)(?:\\?([^/]*))?", Pattern.DOTALL);
+    private static final Pattern FORM =
+            Pattern.compile("(?:([^:]*)(?::(.*))?@)?(\\w*)(?:\\(([^)]*)\\))?/([^/?@]*)(?:\\?([^/]*))?", Pattern.DOTALL);
 
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[(.*)]|([^:]*))(?::(.*))?");
 
@@ -74,7 +74,8 @@ final class MySqlSource {
     static SqlSource parse(String source) {
         Matcher form = FORM.matcher(source);
         if (!form.matches() || !List.of("", "tcp", "tcp4", "tcp6", "unix").contains(form.group(3))) {
-            throw new IllegalArgumentException("the SQL source is malformed; write it like user:password@tcp(host:3306)/database");
+            throw new IllegalArgumentException(
+                    "the SQL source is malformed; write it like user:password@tcp(host:3306)/database");
         } else if (form.group(3).equals("unix")) {
             throw new IllegalArgumentException(SqlSource.NO_UNIX_SOCKETS + "tcp(127.0.0.1:3306)");
         } else if (form.group(5).isEmpty()) {
@@ -102,7 +103,8 @@ final class MySqlSource {
     private static String address(String text) {
         Matcher address = ADDRESS.matcher(text);
         return address.matches()
-                ? JdbcTarget.address(or(address.group(1), or(address.group(2), "127.0.0.1")), or(address.group(3), "3306"))
+                ? JdbcTarget.address(
+                        or(address.group(1), or(address.group(2), "127.0.0.1")), or(address.group(3), "3306"))
                 : JdbcTarget.address(text, "");
     }
 

@@ -35,7 +35,8 @@ final class PostgresSource {
             Map.entry("PGSSLROOTCERT", "sslrootcert"),
             Map.entry("PGCONNECT_TIMEOUT", "connect_timeout"));
 
-    private static final List<String> SSL_MODES = List.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
+    private static final List<String> SSL_MODES =
+            List.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
 
     private final Map<String, String> options = new LinkedHashMap<>();
 
@@ -66,8 +67,9 @@ final class PostgresSource {
     private void readUrl(String source) {
         Matcher url = URL_FORM.matcher(source);
         if (!url.matches()) {
-            throw new IllegalArgumentException("the SQL source is no URL like postgres://user:password@host:5432/database;"
-                    + " write special characters of the password with %");
+            throw new IllegalArgumentException(
+                    "the SQL source is no URL like postgres://user:password@host:5432/database;"
+                            + " write special characters of the password with %");
         }
         List<String> parts = List.of("user", "password", "host", "host", "port", "dbname");
         for (int i = 0; i < parts.size(); i++) {
@@ -138,9 +140,11 @@ final class PostgresSource {
     private void translateTls(Map<String, String> properties) {
         String mode = take("sslmode", "require");
         if (!SSL_MODES.contains(mode)) {
-            throw new IllegalArgumentException("sslmode in the SQL source must be one of " + String.join(", ", SSL_MODES));
+            throw new IllegalArgumentException(
+                    "sslmode in the SQL source must be one of " + String.join(", ", SSL_MODES));
         } else if (take("sslinline", "false").equals("true")) {
-            throw new IllegalArgumentException("sslinline in the SQL source is not supported; put the certificates into files");
+            throw new IllegalArgumentException(
+                    "sslinline in the SQL source is not supported; put the certificates into files");
         }
         boolean hasRoot = options.containsKey("sslrootcert");
         properties.put("sslmode", mode.equals("require") && hasRoot ? "verify-ca" : mode);

@@ -16,7 +16,11 @@ import java.util.Set;
 public final class Schema {
     /** The order of the columns matters: the old server inserts messages without naming them. */
     private static final List<Table> TABLES = List.of(
-            new Table("ServerInfo", "uniquerow", "", "uniquerow INTEGER DEFAULT 1, id VARCHAR(1024), proto BYTES, version INTEGER"),
+            new Table(
+                    "ServerInfo",
+                    "uniquerow",
+                    "",
+                    "uniquerow INTEGER DEFAULT 1, id VARCHAR(1024), proto BYTES, version INTEGER"),
             new Table("Clients", "id", "", "id VARCHAR(1024), hbinbox TEXT, proto BYTES"),
             new Table(
                     "Channels",
@@ -68,7 +72,8 @@ public final class Schema {
         List<String> statements(Dialect dialect) {
             boolean isMySql = dialect == Dialect.MYSQL;
             String prefix = isMySql ? "(256)" : "";
-            String primaryKey = key.isEmpty() ? "" : ", PRIMARY KEY (" + key + (name.equals("Clients") ? prefix : "") + ")";
+            String primaryKey =
+                    key.isEmpty() ? "" : ", PRIMARY KEY (" + key + (name.equals("Clients") ? prefix : "") + ")";
             String definition = (columns + primaryKey)
                     .replace("BYTES", dialect.bytesType())
                     .replace("SEQUENCE", dialect.sequenceType())
@@ -91,7 +96,9 @@ public final class Schema {
 
     /** The statements that create all tables. */
     public static List<String> statements(Dialect dialect) {
-        return TABLES.stream().flatMap(table -> table.statements(dialect).stream()).toList();
+        return TABLES.stream()
+                .flatMap(table -> table.statements(dialect).stream())
+                .toList();
     }
 
     /** Whether none of the tables exists. */
@@ -120,16 +127,21 @@ public final class Schema {
             }
             connection.commit();
         } catch (SQLException e) {
-            throw new SQLException("cannot create table " + table.name + " in " + source + ": " + SqlSource.reason(e)
-                    + "; let an administrator run the statements that " + printCommand() + " prints", e.getSQLState(), e);
+            throw new SQLException(
+                    "cannot create table " + table.name + " in " + source + ": " + SqlSource.reason(e)
+                            + "; let an administrator run the statements that " + printCommand() + " prints",
+                    e.getSQLState(),
+                    e);
         }
     }
 
     /** @throws SQLException if a table or a column is missing, or the user may not read it */
     public void check() throws SQLException {
         for (Table table : TABLES) {
-            List<String> present = columnsOf(table).orElseThrow(() -> new SQLException(source + " has no table " + table.name
-                    + "; correct the source, or create the tables with the statements that " + printCommand() + " prints"));
+            List<String> present = columnsOf(table)
+                    .orElseThrow(() -> new SQLException(source + " has no table " + table.name
+                            + "; correct the source, or create the tables with the statements that " + printCommand()
+                            + " prints"));
             for (String column : table.columnNames()) {
                 if (!present.contains(column)) {
                     throw new SQLException("table " + table.name + " of " + source + " has no column " + column
@@ -140,7 +152,8 @@ public final class Schema {
     }
 
     private String printCommand() {
-        return "\"stanchion export --print-schema --sql-driver " + source.dialect().driver() + "\"";
+        return "\"stanchion export --print-schema --sql-driver "
+                + source.dialect().driver() + "\"";
     }
 
     /** A query finds the table by the same rules as all later statements, unlike the catalog. */
@@ -157,8 +170,11 @@ public final class Schema {
             if (NO_SUCH_TABLE.contains(String.valueOf(e.getSQLState()))) {
                 return Optional.empty();
             }
-            throw new SQLException("cannot read table " + table.name + " of " + source + ": " + SqlSource.reason(e)
-                    + "; check the privileges of the user", e.getSQLState(), e);
+            throw new SQLException(
+                    "cannot read table " + table.name + " of " + source + ": " + SqlSource.reason(e)
+                            + "; check the privileges of the user",
+                    e.getSQLState(),
+                    e);
         } finally {
             if (!connection.isClosed()) {
                 connection.rollback();

@@ -12,9 +12,11 @@ import java.util.regex.Pattern;
 
 /** A database, as the settings {@code driver} and {@code source} of nats-streaming-server name it. Immutable. No text of it has the password. */
 public final class SqlSource {
-    static final String NO_UNIX_SOCKETS = "the SQL source names a Unix socket, which JDBC cannot use; connect by TCP, with ";
+    static final String NO_UNIX_SOCKETS =
+            "the SQL source names a Unix socket, which JDBC cannot use; connect by TCP, with ";
 
-    private static final Pattern JDBC_URL = Pattern.compile("jdbc:(postgresql|mariadb|mysql):(?://[\\w.:,\\[\\]-]*/[\\w-]*(?=\\?|$))?");
+    private static final Pattern JDBC_URL =
+            Pattern.compile("jdbc:(postgresql|mariadb|mysql):(?://[\\w.:,\\[\\]-]*/[\\w-]*(?=\\?|$))?");
     private static final Pattern JDBC_PASSWORD = Pattern.compile("(?i)[?&](password)=([^&]*)");
 
     private final Dialect dialect;
@@ -59,8 +61,9 @@ public final class SqlSource {
     private static SqlSource ofJdbcUrl(Dialect dialect, String url) {
         Matcher start = JDBC_URL.matcher(url);
         if (!start.lookingAt() || infer(url) != dialect) {
-            throw new IllegalArgumentException("the JDBC URL is not for the driver " + dialect.driver() + "; it must begin with "
-                    + (dialect == Dialect.POSTGRES ? "jdbc:postgresql:" : "jdbc:mariadb: or jdbc:mysql:"));
+            throw new IllegalArgumentException(
+                    "the JDBC URL is not for the driver " + dialect.driver() + "; it must begin with "
+                            + (dialect == Dialect.POSTGRES ? "jdbc:postgresql:" : "jdbc:mariadb: or jdbc:mysql:"));
         }
         Matcher password = JDBC_PASSWORD.matcher(url);
         JdbcTarget target = new JdbcTarget(url, Map.of());
@@ -139,7 +142,9 @@ public final class SqlSource {
         } else if (state.equals("3D000") || state.equals("42000")) {
             return "; create the database, or correct its name in the source";
         }
-        return state.startsWith("08") ? "; check that the database runs, and the address and TLS options in the source" : "";
+        return state.startsWith("08")
+                ? "; check that the database runs, and the address and TLS options in the source"
+                : "";
     }
 
     /** The database's own words for a failure, in one line. Those of a batch would quote its values. */

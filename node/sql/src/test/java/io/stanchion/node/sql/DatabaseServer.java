@@ -75,13 +75,16 @@ public final class DatabaseServer implements AutoCloseable {
             ChildProcess.run(new ProcessBuilder("chown", "-R", "nobody", directory.toString()));
         }
         ProcessBuilder initdb = postgres("initdb");
-        initdb.command().addAll(List.of("-U", USER, "--pwfile=" + password, "-A", "md5", "-E", "UTF8", "--no-locale", "--no-sync"));
+        initdb.command()
+                .addAll(List.of(
+                        "-U", USER, "--pwfile=" + password, "-A", "md5", "-E", "UTF8", "--no-locale", "--no-sync"));
         ChildProcess.run(initdb);
     }
 
     /** PostgreSQL refuses to run as root. */
     private ProcessBuilder postgres(String program) throws IOException {
-        Path server = Path.of(ExternalProgram.POSTGRES.command().command().get(0)).toRealPath();
+        Path server =
+                Path.of(ExternalProgram.POSTGRES.command().command().get(0)).toRealPath();
         List<String> command = new ArrayList<>(IS_ROOT ? List.of("setpriv", "--reuid=nobody") : List.of());
         command.addAll(List.of(server.resolveSibling(program).toString(), "-D", data.toString()));
         return new ProcessBuilder(command).directory(directory.toFile());
@@ -90,7 +93,8 @@ public final class DatabaseServer implements AutoCloseable {
     private ProcessBuilder command() throws IOException {
         if (dialect == Dialect.POSTGRES) {
             ProcessBuilder command = postgres("postgres");
-            command.command().addAll(List.of("-h", "127.0.0.1", "-p", "" + port, "-k", "", "-c", "shared_buffers=32MB"));
+            command.command()
+                    .addAll(List.of("-h", "127.0.0.1", "-p", "" + port, "-k", "", "-c", "shared_buffers=32MB"));
             return command;
         }
         return ExternalProgram.MARIADB.command(

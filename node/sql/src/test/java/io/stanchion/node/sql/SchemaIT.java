@@ -24,7 +24,8 @@ class SchemaIT {
             assertThat(schema.messageBytesMax()).isGreaterThan(1 << 20);
             connection.rollback();
 
-            database.execute("ALTER TABLE Clients DROP COLUMN proto", "INSERT INTO Channels (id, name) VALUES (1, 'a')");
+            database.execute(
+                    "ALTER TABLE Clients DROP COLUMN proto", "INSERT INTO Channels (id, name) VALUES (1, 'a')");
             assertThatThrownBy(schema::check).hasMessageContainingAll("table Clients", "no column proto");
             assertThat(schema.isEmpty()).isFalse();
         }

@@ -22,10 +22,7 @@ class SqlSourceTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             host=db dbname=d user=u password=secret        | jdbc:postgresql://db:5432/d       | secret   | postgres://u@db:5432/d
             user = u password='se \\'cret' port=1 host=::1 | jdbc:postgresql://[::1]:1/u       | se 'cret | postgres://u@[::1]:1/u
             postgres://u:se%40c+ret@db/d?sslmode=disable   | jdbc:postgresql://db:5432/d       | se@c+ret | postgres://u@db:5432/d
@@ -35,7 +32,8 @@ class SqlSourceTest {
             u:secret@tcp([::1])/d                          | jdbc:mariadb://[::1]:3306/d       | secret   | mysql://u@[::1]:3306/d
             jdbc:postgresql://a,b/d?password=secret&user=u | jdbc:postgresql://a,b/d?user=u    | secret   | jdbc:postgresql://a,b/d
             """)
-    void shouldTranslateEachNotationAndKeepThePasswordOutOfTheUrl(String source, String url, String password, String name) {
+    void shouldTranslateEachNotationAndKeepThePasswordOutOfTheUrl(
+            String source, String url, String password, String name) {
         SqlSource parsed = parse(source);
 
         assertThat(parsed.targets().get(0).url()).isEqualTo(url);
@@ -44,10 +42,7 @@ class SqlSourceTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             host=/run/postgresql password=secret    | Unix socket
             u:secret@unix(/run/mysqld.sock)/d       | Unix socket
             host=db password='secret                | malformed at character 9
@@ -91,7 +86,8 @@ class SqlSourceTest {
 
     @Test
     void shouldTakeWhatIsLeftOutFromTheVariablesOfPostgres() {
-        SqlSource source = SqlSource.parse("postgres", "user=u", Map.of("PGHOST", "db", "PGUSER", "other", "PGPASSWORD", "secret"));
+        SqlSource source = SqlSource.parse(
+                "postgres", "user=u", Map.of("PGHOST", "db", "PGUSER", "other", "PGPASSWORD", "secret"));
 
         assertThat(source).hasToString("postgres://u@db:5432/u");
         assertThat(source.targets().get(0).properties()).containsEntry("password", "secret");
@@ -105,8 +101,12 @@ class SqlSourceTest {
         assertThatThrownBy(() -> source.connect(drivers))
                 .hasMessageContainingAll("mysql://u@", "mariadb-java-client", directory.toString(), Drivers.VARIABLE);
 
-        URL jar = Class.forName("org.mariadb.jdbc.Driver").getProtectionDomain().getCodeSource().getLocation();
+        URL jar = Class.forName("org.mariadb.jdbc.Driver")
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation();
         Files.copy(Path.of(jar.toURI()), directory.resolve("driver.jar"));
-        assertThat(drivers.find(Dialect.MYSQL, source.targets()).getClass().getName()).isEqualTo("org.mariadb.jdbc.Driver");
+        assertThat(drivers.find(Dialect.MYSQL, source.targets()).getClass().getName())
+                .isEqualTo("org.mariadb.jdbc.Driver");
     }
 }

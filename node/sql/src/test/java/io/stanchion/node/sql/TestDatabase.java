@@ -23,7 +23,8 @@ public record TestDatabase(Dialect dialect, int port, String name) implements Au
     /** The setting {@code source}, which nats-streaming-server understands too. */
     public String source() {
         return dialect == Dialect.POSTGRES
-                ? "host=127.0.0.1 port=%d dbname=%s user=%s password=%s sslmode=disable".formatted(port, name, DatabaseServer.USER, PASSWORD)
+                ? "host=127.0.0.1 port=%d dbname=%s user=%s password=%s sslmode=disable"
+                        .formatted(port, name, DatabaseServer.USER, PASSWORD)
                 : "%s:%s@tcp(127.0.0.1:%d)/%s".formatted(DatabaseServer.USER, PASSWORD, port, name);
     }
 

@@ -10,7 +10,8 @@ public final class BackupReader {
     private BackupReader() {}
 
     /** @throws IOException also if the backup is corrupt, or needs another key */
-    public static <T> T read(BackupDirectory directory, Manifest backup, Encryption encryption, DatabaseCopy.Reading<T> reading)
+    public static <T> T read(
+            BackupDirectory directory, Manifest backup, Encryption encryption, DatabaseCopy.Reading<T> reading)
             throws IOException {
         try (TempDatabase database = new TempDatabase(directory, backup.files())) {
             return DatabaseCopy.read(database.directory(), encryption, reading);

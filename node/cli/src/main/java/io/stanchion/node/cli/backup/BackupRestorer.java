@@ -122,5 +122,4 @@ public final class BackupRestorer {
             throw new IOException("the backup is encrypted with another key; use the key of the old cluster", e);
         }
     }
-
 }

@@ -73,10 +73,16 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(names = "--print-schema", description = "Only prints the statements that create the tables.")
     private boolean printsSchema;
 
-    @Option(names = "--backup", paramLabel = "DIRECTORY", description = "Exports the latest backup in this directory instead of a running cluster.")
+    @Option(
+            names = "--backup",
+            paramLabel = "DIRECTORY",
+            description = "Exports the latest backup in this directory instead of a running cluster.")
     private @Nullable Path backups;
 
-    @Option(names = "--at", paramLabel = "TIME", description = "Takes the last backup that was made until then, for example 2026-03-01T12:00:00Z.")
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description = "Takes the last backup that was made until then, for example 2026-03-01T12:00:00Z.")
     private @Nullable String time;
 
     @Mixin
@@ -85,20 +91,30 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(
             names = "--temp-dir",
             paramLabel = "DIRECTORY",
-            description = "Where the copy of a running cluster is kept during the export. It needs as much space as a backup.")
+            description =
+                    "Where the copy of a running cluster is kept during the export. It needs as much space as a backup.")
     private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
-    @Option(names = "--account", paramLabel = "NAME", description = "One of \"more_accounts\" in the configuration. Each account needs its own database.")
+    @Option(
+            names = "--account",
+            paramLabel = "NAME",
+            description = "One of \"more_accounts\" in the configuration. Each account needs its own database.")
     private String account = QualifiedName.HOME;
 
-    @Option(names = "--discover-prefix", paramLabel = "SUBJECT", description = "If the clients do not use " + StanSubjects.DISCOVER_PREFIX + ".")
+    @Option(
+            names = "--discover-prefix",
+            paramLabel = "SUBJECT",
+            description = "If the clients do not use " + StanSubjects.DISCOVER_PREFIX + ".")
     private String discoverPrefix = StanSubjects.DISCOVER_PREFIX;
 
     @Option(
             names = ImportRequirements.KEY_OPTION,
             paramLabel = "KEY",
             defaultValue = "${env:" + KEY_VARIABLE + ":-}",
-            description = {"Encrypts the payloads, for a server with -encrypt and this key.", "Better set the variable " + KEY_VARIABLE + "."})
+            description = {
+                "Encrypts the payloads, for a server with -encrypt and this key.",
+                "Better set the variable " + KEY_VARIABLE + "."
+            })
     private String encryptionKey = "";
 
     @Option(names = "--encryption-cipher", paramLabel = "NAME", description = "AES, the default, or CHACHA.")
@@ -160,23 +176,28 @@ public final class ExportCommand implements Callable<Integer> {
         ClusterBackup.Result copy = new ClusterBackup(directory, connection.calls(), AdminClient.caller(), bytes -> {})
                 .take(node, connection.calls().firstStatus(node.host(), node.port()));
         if (!copy.warning().isEmpty()) {
-            throw new IOException(copy.warning() + ". Try again; or make a backup nevertheless, and export it with --backup");
+            throw new IOException(
+                    copy.warning() + ". Try again; or make a backup nevertheless, and export it with --backup");
         }
         return copy.backup();
     }
 
-    private void write(SqlExport export, BackupDirectory directory, Manifest backup, ProgressListener progress) throws IOException {
+    private void write(SqlExport export, BackupDirectory directory, Manifest backup, ProgressListener progress)
+            throws IOException {
         String clusterId = backup.source().clusterId();
-        List<ExportedChannel> channels = BackupReader.read(directory, backup, storeEncryption(backup), (state, messages) -> {
-            checkAccount(state);
-            long bytes = SqlExport.channelsOf(state, account).stream().mapToLong(Channel::bytes).sum();
-            try {
-                StanSubjects subjects = new StanSubjects(clusterId, discoverPrefix, account);
-                return export.write(subjects, state, messages, progress.begin("writing the messages", bytes));
-            } catch (SQLException e) {
-                throw new IOException(SqlSource.reason(e), e);
-            }
-        });
+        List<ExportedChannel> channels =
+                BackupReader.read(directory, backup, storeEncryption(backup), (state, messages) -> {
+                    checkAccount(state);
+                    long bytes = SqlExport.channelsOf(state, account).stream()
+                            .mapToLong(Channel::bytes)
+                            .sum();
+                    try {
+                        StanSubjects subjects = new StanSubjects(clusterId, discoverPrefix, account);
+                        return export.write(subjects, state, messages, progress.begin("writing the messages", bytes));
+                    } catch (SQLException e) {
+                        throw new IOException(SqlSource.reason(e), e);
+                    }
+                });
         print(channels, backup);
     }
 
@@ -184,8 +205,10 @@ public final class ExportCommand implements Callable<Integer> {
         if (!backup.source().isEncrypted()) {
             return Encryption.off();
         }
-        String file = connectionOptions.configFile()
-                .orElseThrow(() -> new IOException("the cluster is encrypted; name a configuration file with -c, for its key"));
+        String file = connectionOptions
+                .configFile()
+                .orElseThrow(() ->
+                        new IOException("the cluster is encrypted; name a configuration file with -c, for its key"));
         if (encryptionKey.isEmpty() && !isNotEncrypted) {
             throw new IOException("the cluster is encrypted, and the database would not be; set " + KEY_VARIABLE
                     + " to the key that nats-streaming-server will get, or use --not-encrypted");
@@ -195,9 +218,13 @@ public final class ExportCommand implements Callable<Integer> {
 
     private void checkAccount(MachineState state) throws IOException {
         Set<String> accounts = new TreeSet<>();
-        state.channels().forEach(channel -> accounts.add(QualifiedName.of(channel.name()).account()));
+        state.channels()
+                .forEach(
+                        channel -> accounts.add(QualifiedName.of(channel.name()).account()));
         boolean hasChannels = accounts.remove(account);
-        String others = accounts.stream().map(name -> name.isEmpty() ? "the home account" : name).collect(Collectors.joining(", "));
+        String others = accounts.stream()
+                .map(name -> name.isEmpty() ? "the home account" : name)
+                .collect(Collectors.joining(", "));
         if (!hasChannels && !account.isEmpty()) {
             throw new IOException("account " + account + " has no channels; name one of \"more_accounts\", or leave out"
                     + " --account for the home account");
@@ -215,7 +242,8 @@ public final class ExportCommand implements Callable<Integer> {
         table.print(out());
         long messages = channels.stream().mapToLong(ExportedChannel::messages).sum();
         out().println();
-        out().println("Exported " + BackupCommand.content(messages, channels.size()) + ", as of " + backup.time() + ".");
+        out().println("Exported " + BackupCommand.content(messages, channels.size()) + ", as of " + backup.time()
+                + ".");
         out().println("Start nats-streaming-server with -cid " + backup.source().clusterId() + " -store SQL"
                 + (payloadEncryption().isOn() ? " -encrypt" : "")
                 + ", and with limits that hold this data: it deletes what exceeds them.");

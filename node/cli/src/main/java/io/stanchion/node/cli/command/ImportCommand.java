@@ -151,7 +151,9 @@ public final class ImportCommand implements Callable<Integer> {
     /** Returns whether everything could be moved. */
     private boolean move() throws IOException, InterruptedException {
         if (!sql.isGiven()) {
-            List<String> paths = directories.stream().map(directory -> directory.toAbsolutePath().toString()).toList();
+            List<String> paths = directories.stream()
+                    .map(directory -> directory.toAbsolutePath().toString())
+                    .toList();
             return move(OldStore.open(directories.toArray(Path[]::new)), paths);
         }
         List<StoreDatabase> databases = new ArrayList<>();
@@ -159,7 +161,9 @@ public final class ImportCommand implements Callable<Integer> {
             for (SqlSource database : sql.sources(commandLine())) {
                 databases.add(StoreDatabase.open(database));
             }
-            return move(OldStore.of(databases), databases.stream().map(StoreDatabase::place).toList());
+            return move(
+                    OldStore.of(databases),
+                    databases.stream().map(StoreDatabase::place).toList());
         } finally {
             for (StoreDatabase database : databases) {
                 database.close();

@@ -71,7 +71,8 @@ public final class RestoredDirectory {
         return content;
     }
 
-    private DatabaseCopy.Content build(Path work, long lastTerm, Filler filler) throws IOException, InterruptedException {
+    private DatabaseCopy.Content build(Path work, long lastTerm, Filler filler)
+            throws IOException, InterruptedException {
         String clusterId = config.streaming().clusterId();
         String nodeId = config.cluster().nodeId();
         Encryption encryption = config.streaming().encryption().derive(clusterId);

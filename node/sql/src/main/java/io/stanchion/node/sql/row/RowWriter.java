@@ -29,7 +29,8 @@ public final class RowWriter implements AutoCloseable {
     /** So many sequences fit into MySQL's BLOB as JSON. */
     private static final int PENDING_PER_ROW = 2_000;
 
-    private static final String ADD_MESSAGE = "INSERT INTO Messages (id, seq, timestamp, size, data) VALUES (?, ?, ?, ?, ?)";
+    private static final String ADD_MESSAGE =
+            "INSERT INTO Messages (id, seq, timestamp, size, data) VALUES (?, ?, ?, ?, ?)";
 
     private final SqlSource source;
     private final Dialect dialect;
@@ -74,7 +75,15 @@ public final class RowWriter implements AutoCloseable {
         batches.flush(); // PostgreSQL refuses a batch that has a key twice
         for (ChannelRow row : channels) {
             int messagesMax = (int) Math.min(row.messagesMax(), Integer.MAX_VALUE);
-            batches.add(upsert, row.id(), row.name(), row.lastSequence(), messagesMax, row.bytesMax(), row.ageNanosMax(), false);
+            batches.add(
+                    upsert,
+                    row.id(),
+                    row.name(),
+                    row.lastSequence(),
+                    messagesMax,
+                    row.bytesMax(),
+                    row.ageNanosMax(),
+                    false);
         }
     }
 
@@ -94,15 +103,17 @@ public final class RowWriter implements AutoCloseable {
      * @param record as {@link MessageReader.Sink} gets it
      * @throws SQLDataException if the message is too large for the database
      */
-    public void addMessage(ChannelRow channel, long sequence, long timestampNanos, ByteString record) throws SQLException {
+    public void addMessage(ChannelRow channel, long sequence, long timestampNanos, ByteString record)
+            throws SQLException {
         if (!codec.channel().equals(channel.name())) {
             codec = new MessageCodec(channel.name(), encryption);
         }
         byte[] data = codec.encode(sequence, timestampNanos, record);
         if (data.length > messageBytesMax) {
-            throw new SQLDataException("message " + sequence + " of channel " + channel.name() + " has " + data.length
-                    + " bytes, and " + source + " stores at most " + messageBytesMax
-                    + "; run \"ALTER TABLE Messages MODIFY data LONGBLOB\", and if that is done, raise max_allowed_packet");
+            throw new SQLDataException(
+                    "message " + sequence + " of channel " + channel.name() + " has " + data.length
+                            + " bytes, and " + source + " stores at most " + messageBytesMax
+                            + "; run \"ALTER TABLE Messages MODIFY data LONGBLOB\", and if that is done, raise max_allowed_packet");
         }
         batches.add(ADD_MESSAGE, channel.id(), sequence, timestampNanos, data.length, data);
     }
@@ -144,7 +155,8 @@ public final class RowWriter implements AutoCloseable {
     /** Adds or replaces subscriptions with different IDs, and their pending messages. */
     public void putSubscriptions(Collection<SubscriptionRow> subscriptions) throws SQLException {
         deletePending(subscriptions);
-        String upsert = dialect.upsert("Subscriptions", List.of("id", "subid"), List.of("lastsent", "proto", "deleted"));
+        String upsert =
+                dialect.upsert("Subscriptions", List.of("id", "subid"), List.of("lastsent", "proto", "deleted"));
         for (SubscriptionRow row : subscriptions) {
             SubState state = row.state();
             batches.add(upsert, row.channelId(), state.getId(), state.getLastSent(), state.toByteArray(), false);
@@ -155,7 +167,8 @@ public final class RowWriter implements AutoCloseable {
     }
 
     private void addPending(SubState state, SequenceRanges pending) throws SQLException {
-        String insert = "INSERT INTO SubsPending (subid, " + dialect.rowColumn() + ", lastsent, pending) VALUES (?, ?, ?, ?)";
+        String insert =
+                "INSERT INTO SubsPending (subid, " + dialect.rowColumn() + ", lastsent, pending) VALUES (?, ?, ?, ?)";
         StringJoiner json = new StringJoiner(",", "[", "]");
         long total = pending.size();
         long count = 0;
@@ -175,7 +188,10 @@ public final class RowWriter implements AutoCloseable {
     public void deleteSubscriptions(Collection<SubscriptionRow> subscriptions) throws SQLException {
         deletePending(subscriptions);
         for (SubscriptionRow row : subscriptions) {
-            batches.add("DELETE FROM Subscriptions WHERE id = ? AND subid = ?", row.channelId(), row.state().getId());
+            batches.add(
+                    "DELETE FROM Subscriptions WHERE id = ? AND subid = ?",
+                    row.channelId(),
+                    row.state().getId());
         }
     }
 

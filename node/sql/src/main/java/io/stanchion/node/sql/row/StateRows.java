@@ -23,7 +23,12 @@ public final class StateRows {
     public static ChannelRow channel(Channel channel, int id) {
         ChannelLimits limits = channel.limits();
         return new ChannelRow(
-                id, local(channel.name()), channel.last(), limits.maxMessages(), limits.maxBytes(), limits.maxAgeNanos());
+                id,
+                local(channel.name()),
+                channel.last(),
+                limits.maxMessages(),
+                limits.maxBytes(),
+                limits.maxAgeNanos());
     }
 
     public static ClientInfo client(ClientSession session) {
@@ -75,7 +80,9 @@ public final class StateRows {
                 .setIsClosed(!isOnline)
                 .setUser(consumer.user());
         if (!consumer.isQueueGroup()) {
-            return state.setClientId(local(member.clientId())).setDurableName(name.durableName()).build();
+            return state.setClientId(local(member.clientId()))
+                    .setDurableName(name.durableName())
+                    .build();
         }
         return state.setClientId(isOnline ? local(member.clientId()) : "")
                 .setQueueGroup(consumer.isDurable() ? name.durableName() + ":" + name.queueGroup() : name.queueGroup())

@@ -83,7 +83,8 @@ final class ConsumerLoader {
                     .setMaxInFlight(durable.maxInFlight())
                     .setAckWaitSecs(durable.ackWaitSecs())
                     .build();
-            new ChannelImport(state, channel, out).putDurable(stored.name(), last, durable.lastSent(), durable.pending());
+            new ChannelImport(state, channel, out)
+                    .putDurable(stored.name(), last, durable.lastSent(), durable.pending());
         }
     }
 
@@ -102,8 +103,8 @@ final class ConsumerLoader {
             if (session == null) {
                 orphaned.addAll(member.pending());
             } else {
-                SubscriptionOptions options =
-                        new SubscriptionOptions(row.getInbox(), row.getAckInbox(), row.getMaxInFlight(), row.getAckWaitSecs());
+                SubscriptionOptions options = new SubscriptionOptions(
+                        row.getInbox(), row.getAckInbox(), row.getMaxInFlight(), row.getAckWaitSecs());
                 Subscription joined = state.subscriptions().join(consumer, session, options, out);
                 joined.start(out);
                 addPending(joined, member.pending());

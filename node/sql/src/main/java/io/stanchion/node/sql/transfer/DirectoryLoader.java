@@ -82,7 +82,8 @@ public final class DirectoryLoader {
 
     private void load(SqlReader reader, String passphrase, OfflineReplica replica)
             throws SQLException, IOException, InterruptedException {
-        StanSubjects subjects = new StanSubjects(config.streaming().clusterId(), config.streaming().discoverPrefix());
+        StanSubjects subjects = new StanSubjects(
+                config.streaming().clusterId(), config.streaming().discoverPrefix());
         Optional<ServerInfo> server = reader.serverInfo();
         if (server.isPresent()) {
             check(server.get());
@@ -92,15 +93,19 @@ public final class DirectoryLoader {
             for (ChannelRow channel : reader.channels()) {
                 List<SubscriptionRow> rows = reader.subscriptions(channel);
                 subscriptions.put(channel.name(), rows);
-                long last = rows.stream().mapToLong(row -> row.state().getLastSent()).reduce(channel.lastSequence(), Math::max);
+                long last = rows.stream()
+                        .mapToLong(row -> row.state().getLastSent())
+                        .reduce(channel.lastSequence(), Math::max);
                 loadMessages(channel, last, reader.messages(channel, passphrase), batcher);
             }
             batcher.flush();
         }
         ConsumerLoader consumers = new ConsumerLoader(replica.state(), replica.newEffectCollector());
         // Versions before 0.25 may have told their clients other subjects.
-        if (server.filter(info -> info.getPublish().equals(subjects.publishes())).isPresent()) {
-            consumers.openSessions(reader.clients(), subscriptions.values().stream().flatMap(List::stream), subjects);
+        if (server.filter(info -> info.getPublish().equals(subjects.publishes()))
+                .isPresent()) {
+            consumers.openSessions(
+                    reader.clients(), subscriptions.values().stream().flatMap(List::stream), subjects);
         }
         subscriptions.forEach((name, rows) -> {
             Channel channel = Objects.requireNonNull(replica.state().channel(name));
@@ -115,8 +120,9 @@ public final class DirectoryLoader {
             throw new SQLException("it belongs to cluster " + server.getClusterId() + ", and this is " + clusterId
                     + "; correct the cluster ID or the source");
         } else if (!server.getNodeId().isEmpty()) {
-            throw new SQLException("it belongs to node " + server.getNodeId() + " of a cluster, whose durables and newest messages"
-                    + " are in Raft logs; move them with \"stanchion import --sql SOURCE --raft-log DIRECTORY\"");
+            throw new SQLException(
+                    "it belongs to node " + server.getNodeId() + " of a cluster, whose durables and newest messages"
+                            + " are in Raft logs; move them with \"stanchion import --sql SOURCE --raft-log DIRECTORY\"");
         }
     }
 
@@ -124,7 +130,8 @@ public final class DirectoryLoader {
     private static void loadMessages(ChannelRow channel, long last, MessageCursor messages, ImportBatcher batcher)
             throws SQLException, IOException, InterruptedException {
         if (channel.name().isEmpty() || !QualifiedName.of(channel.name()).name().equals(channel.name())) {
-            throw new SQLException("\"" + channel.name() + "\" is no valid name of a channel; correct it in table Channels");
+            throw new SQLException(
+                    "\"" + channel.name() + "\" is no valid name of a channel; correct it in table Channels");
         }
         StoredMessage next = messages.next(1);
         if (next == null) {
@@ -135,8 +142,10 @@ public final class DirectoryLoader {
         for (long expected = next.sequence(); expected <= last; expected++) {
             if (next == null || next.sequence() != expected) {
                 throw new SQLException("channel " + channel.name() + " lacks message " + expected
-                        + "; restore the database, or give up the earlier messages with \"UPDATE Channels SET maxseq = " + last
-                        + " WHERE id = " + channel.id() + "; DELETE FROM Messages WHERE id = " + channel.id() + " AND seq < "
+                        + "; restore the database, or give up the earlier messages with \"UPDATE Channels SET maxseq = "
+                        + last
+                        + " WHERE id = " + channel.id() + "; DELETE FROM Messages WHERE id = " + channel.id()
+                        + " AND seq < "
                         + expected + "\"");
             } else if (!batch.hasCapacityFor(next)) {
                 add(batch, batcher);

@@ -45,7 +45,9 @@ final class PendingRows {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.VALUE_NUMBER_INT && parser.getLongValue() > 0) {
                     sequences.accept(parser.getLongValue());
-                } else if (token != JsonToken.START_ARRAY && token != JsonToken.END_ARRAY && token != JsonToken.VALUE_NULL) {
+                } else if (token != JsonToken.START_ARRAY
+                        && token != JsonToken.END_ARRAY
+                        && token != JsonToken.VALUE_NULL) {
                     throw new IOException("no array of sequences");
                 }
             }

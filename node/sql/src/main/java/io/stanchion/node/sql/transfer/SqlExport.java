@@ -52,8 +52,9 @@ public final class SqlExport {
             if (createsTables) {
                 schema.create();
             } else if (schema.hasNoTables()) {
-                throw new SQLException(target + " has no tables of nats-streaming-server; add --create-tables, or let an"
-                        + " administrator run the statements that --print-schema prints");
+                throw new SQLException(
+                        target + " has no tables of nats-streaming-server; add --create-tables, or let an"
+                                + " administrator run the statements that --print-schema prints");
             }
             schema.check();
             refuseUsed(new SqlReader(target, connection).serverInfo().isPresent() || !schema.isEmpty());
@@ -73,7 +74,8 @@ public final class SqlExport {
      * @param state nobody changes it meanwhile
      * @param onProgress receives the stored size of each part of the messages that was written
      */
-    public List<ExportedChannel> write(StanSubjects subjects, MachineState state, MessageReader messages, LongConsumer onProgress)
+    public List<ExportedChannel> write(
+            StanSubjects subjects, MachineState state, MessageReader messages, LongConsumer onProgress)
             throws SQLException {
         try (Connection connection = target.connect();
                 RowWriter writer = new RowWriter(target, connection, encryption)) {
@@ -108,7 +110,8 @@ public final class SqlExport {
                 .toList();
     }
 
-    private static ExportedChannel write(Channel channel, int id, MessageReader messages, RowWriter writer) throws SQLException {
+    private static ExportedChannel write(Channel channel, int id, MessageReader messages, RowWriter writer)
+            throws SQLException {
         ChannelRow row = StateRows.channel(channel, id);
         writer.putChannels(List.of(row));
         writer.addMessages(row, messages, channel.id(), channel.first(), channel.last());

@@ -68,8 +68,9 @@ public final class SqlReader implements AutoCloseable {
     public Optional<ServerInfo> serverInfo() throws SQLException {
         return query("SELECT proto, version FROM ServerInfo WHERE uniquerow = 1", row -> {
                     if (row.getInt(2) != RowWriter.VERSION) {
-                        throw new SQLDataException("table ServerInfo has version " + row.getInt(2) + ", and only version "
-                                + RowWriter.VERSION + " is known; name the database of a nats-streaming-server");
+                        throw new SQLDataException("table ServerInfo has version " + row.getInt(2)
+                                + ", and only version " + RowWriter.VERSION
+                                + " is known; name the database of a nats-streaming-server");
                     }
                     return decode(ServerInfo.parser(), row.getBytes(1), "the row of table ServerInfo");
                 })
@@ -79,12 +80,14 @@ public final class SqlReader implements AutoCloseable {
 
     /** The open sessions. Versions before 0.10 stored only the columns. */
     public List<ClientInfo> clients() throws SQLException {
-        return query("SELECT id, hbinbox, proto FROM Clients ORDER BY id", row -> decode(
-                        ClientInfo.parser(), row.getBytes(3), "client " + row.getString(1) + " in table Clients")
-                .toBuilder()
-                .setId(row.getString(1))
-                .setHeartbeatInbox(Objects.requireNonNullElse(row.getString(2), ""))
-                .build());
+        return query(
+                "SELECT id, hbinbox, proto FROM Clients ORDER BY id",
+                row ->
+                        decode(ClientInfo.parser(), row.getBytes(3), "client " + row.getString(1) + " in table Clients")
+                                .toBuilder()
+                                .setId(row.getString(1))
+                                .setHeartbeatInbox(Objects.requireNonNullElse(row.getString(2), ""))
+                                .build());
     }
 
     /** In the order of their IDs. The last sequence is the greater one of the column and the last message. */
@@ -93,11 +96,17 @@ public final class SqlReader implements AutoCloseable {
                 "SELECT id, name, GREATEST(maxseq, COALESCE((SELECT MAX(seq) FROM Messages m WHERE m.id = c.id), 0)),"
                         + " maxmsgs, maxbytes, maxage FROM Channels c WHERE NOT deleted ORDER BY id",
                 row -> new ChannelRow(
-                        row.getInt(1), row.getString(2), row.getLong(3), row.getLong(4), row.getLong(5), row.getLong(6)));
+                        row.getInt(1),
+                        row.getString(2),
+                        row.getLong(3),
+                        row.getLong(4),
+                        row.getLong(5),
+                        row.getLong(6)));
         Set<String> names = new HashSet<>();
         for (ChannelRow channel : channels) {
             if (!names.add(channel.name())) {
-                throw new SQLDataException("table Channels has " + channel.name() + " twice; set \"deleted\" in one of the rows");
+                throw new SQLDataException(
+                        "table Channels has " + channel.name() + " twice; set \"deleted\" in one of the rows");
             }
         }
         return channels;
@@ -110,11 +119,14 @@ public final class SqlReader implements AutoCloseable {
                 "SELECT subid, lastsent, proto FROM Subscriptions WHERE id = ? AND NOT deleted AND proto IS NOT NULL ORDER BY subid",
                 row -> {
                     long id = row.getLong(1);
-                    SubState state = decode(SubState.parser(), row.getBytes(3), "subid " + id + " in table Subscriptions");
+                    SubState state =
+                            decode(SubState.parser(), row.getBytes(3), "subid " + id + " in table Subscriptions");
                     PendingRows rows = pending.getOrDefault(id, new PendingRows());
                     long lastSent = Math.max(Math.max(state.getLastSent(), row.getLong(2)), rows.lastSent());
                     return new SubscriptionRow(
-                            channel.id(), state.toBuilder().setId(id).setLastSent(lastSent).build(), rows.pending());
+                            channel.id(),
+                            state.toBuilder().setId(id).setLastSent(lastSent).build(),
+                            rows.pending());
                 },
                 channel.id());
     }

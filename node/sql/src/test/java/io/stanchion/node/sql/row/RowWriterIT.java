@@ -21,7 +21,10 @@ class RowWriterIT {
     private static final ChannelRow ORDERS = new ChannelRow(1, "orders", 5_000, Long.MAX_VALUE, 0, 0);
 
     private static ByteString record(int bytes) {
-        return MsgProto.newBuilder().setData(ByteString.copyFrom(new byte[bytes])).build().toByteString();
+        return MsgProto.newBuilder()
+                .setData(ByteString.copyFrom(new byte[bytes]))
+                .build()
+                .toByteString();
     }
 
     @ParameterizedTest

@@ -66,7 +66,10 @@ class DirectoryLoaderIT {
     }
 
     private static ByteString record(long sequence) {
-        return MsgProto.newBuilder().setData(ByteString.copyFromUtf8("message " + sequence)).build().toByteString();
+        return MsgProto.newBuilder()
+                .setData(ByteString.copyFromUtf8("message " + sequence))
+                .build()
+                .toByteString();
     }
 
     private static TestDatabase fill(List<ClientInfo> clients, List<SubscriptionRow> subscriptions) throws Exception {
@@ -87,7 +90,8 @@ class DirectoryLoaderIT {
     }
 
     private void load(TestDatabase database, String clusterId, String key) throws Exception {
-        ConfigLoader.Run run = (ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load(new String[] {"-cid", clusterId, "-dir", root.toString()});
+        ConfigLoader.Run run = (ConfigLoader.Run)
+                new ConfigLoader(Program.STANCHION).load(new String[] {"-cid", clusterId, "-dir", root.toString()});
         new DirectoryLoader(run.config(), root).load(database.sqlSource(), key, List.of());
     }
 
@@ -98,7 +102,8 @@ class DirectoryLoaderIT {
                 row(online(2, "alice").setDurableName("d").setIsDurable(true), 150, 150),
                 row(online(3, "alice").setQueueGroup("a:b"), 101, 102),
                 row(online(4, "alice").setQueueGroup("a:b"), 103, 104));
-        SubState.Builder ofOldServer = online(5, "bob").setAckInbox("_INBOX.x").setDurableName("d").setIsDurable(true);
+        SubState.Builder ofOldServer =
+                online(5, "bob").setAckInbox("_INBOX.x").setDurableName("d").setIsDurable(true);
         List<SubscriptionRow> all = new ArrayList<>(ours);
         all.add(row(ofOldServer, 90, 110));
 
@@ -107,30 +112,37 @@ class DirectoryLoaderIT {
         DatabaseCopy.read(root.resolve("db"), Encryption.off(), (state, messages) -> {
             assertThat(state.sessionCount()).isOne();
             assertThat(StateRows.client(state.session("alice"))).isEqualTo(ALICE);
-            assertThat(StateRows.channel(state.channel("expired"), EXPIRED.id())).isEqualTo(EXPIRED);
+            assertThat(StateRows.channel(state.channel("expired"), EXPIRED.id()))
+                    .isEqualTo(EXPIRED);
             Channel orders = state.channel("orders");
             List<SubscriptionRow> loaded = orders.consumers().stream()
                     .flatMap(consumer -> StateRows.subscriptions(consumer, ORDERS.id(), true).stream())
                     .toList();
             assertThat(loaded.stream().filter(row -> !row.state().getIsClosed()).map(DirectoryLoaderIT::withoutId))
-                    .containsExactlyInAnyOrderElementsOf(ours.stream().map(DirectoryLoaderIT::withoutId).toList());
-            assertThat(loaded).filteredOn(row -> row.state().getIsClosed()).singleElement().satisfies(row -> {
-                assertThat(row.pending()).hasToString("100..110");
-                assertThat(row.state().getUser()).isEqualTo("user of bob");
-            });
+                    .containsExactlyInAnyOrderElementsOf(
+                            ours.stream().map(DirectoryLoaderIT::withoutId).toList());
+            assertThat(loaded)
+                    .filteredOn(row -> row.state().getIsClosed())
+                    .singleElement()
+                    .satisfies(row -> {
+                        assertThat(row.pending()).hasToString("100..110");
+                        assertThat(row.state().getUser()).isEqualTo("user of bob");
+                    });
             List<Long> intact = new ArrayList<>();
             messages.read(orders.id(), 1, LAST, (sequence, nanos, record) -> {
                 if (nanos == 1_000 + sequence / 3 && record.equals(record(sequence))) {
                     intact.add(sequence);
                 }
             });
-            assertThat(intact).isEqualTo(LongStream.rangeClosed(100, LAST).boxed().toList());
+            assertThat(intact)
+                    .isEqualTo(LongStream.rangeClosed(100, LAST).boxed().toList());
             return state;
         });
     }
 
     private static SubscriptionRow withoutId(SubscriptionRow row) {
-        return new SubscriptionRow(row.channelId(), row.state().toBuilder().clearId().build(), row.pending());
+        return new SubscriptionRow(
+                row.channelId(), row.state().toBuilder().clearId().build(), row.pending());
     }
 
     @Test
@@ -138,7 +150,8 @@ class DirectoryLoaderIT {
         TestDatabase database = fill(List.of(), List.of());
 
         assertThatThrownBy(() -> load(database, "other", KEY)).hasMessageContaining("belongs to cluster prod");
-        assertThatThrownBy(() -> load(database, "prod", "wrong")).hasMessageContaining("cannot be decrypted with this key");
+        assertThatThrownBy(() -> load(database, "prod", "wrong"))
+                .hasMessageContaining("cannot be decrypted with this key");
         database.execute("DELETE FROM Messages WHERE seq = 3000");
         assertThatThrownBy(() -> load(database, "prod", KEY)).hasMessageContaining("lacks message 3000");
         assertThat(root.resolve("identity")).doesNotExist();

@@ -100,14 +100,21 @@ public final class SourceOptions {
         PositionalParamSpec directories = command.getParseResult().matchedPositional(0);
         // Errors about a directory show its name, and a URL or an SQL source may have a password.
         boolean hasUrlAsDirectory = directories != null
-                && directories.originalStringValues().stream().anyMatch(name -> name.contains("://") || !SqlOptions.withoutPasswords(name).equals(name));
+                && directories.originalStringValues().stream()
+                        .anyMatch(name -> name.contains("://")
+                                || !SqlOptions.withoutPasswords(name).equals(name));
         boolean hasDatabase = command.getParseResult().hasMatchedOption(SqlOptions.OPTION);
-        if (Collections.frequency(List.of(directories != null, isGiven(), hasDatabase), true) != 1 || hasUrlAsDirectory) {
+        if (Collections.frequency(List.of(directories != null, isGiven(), hasDatabase), true) != 1
+                || hasUrlAsDirectory) {
             throw UsageErrors.error(
-                    command, "name either the DIRECTORY of the old server, or its URL with --from, or its database with --sql");
+                    command,
+                    "name either the DIRECTORY of the old server, or its URL with --from, or its database with --sql");
         }
         if (hasDatabase) {
-            refuse(command, List.of("--old-config", "--old-limits"), "is not needed: a database holds no deleted messages");
+            refuse(
+                    command,
+                    List.of("--old-config", "--old-limits"),
+                    "is not needed: a database holds no deleted messages");
         } else {
             refuse(command, List.of("--sql-driver"), "needs --sql");
         }

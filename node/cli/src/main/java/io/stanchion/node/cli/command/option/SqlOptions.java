@@ -22,14 +22,16 @@ public final class SqlOptions {
             fallbackValue = FROM_VARIABLE,
             description = {
                 "A database, written as in -sql_source of nats-streaming-server.",
-                "Without a value, it is read from the variable " + VARIABLE + ", which hides the password from other users."
+                "Without a value, it is read from the variable " + VARIABLE
+                        + ", which hides the password from other users."
             })
     private List<String> sources = List.of();
 
     @Option(
             names = "--sql-driver",
             paramLabel = "NAME",
-            description = "postgres, or mysql for MySQL and MariaDB. By default it follows from the notation of the source.")
+            description =
+                    "postgres, or mysql for MySQL and MariaDB. By default it follows from the notation of the source.")
     private String driver = "";
 
     /** Hides the passwords of sources that were misplaced on a command line, for example by missing quotes. */

@@ -43,7 +43,11 @@ public final class ChannelMessages implements Closeable {
      * @param copies one for each directory that has the channel
      */
     ChannelMessages(
-            String place, List<MessageCopy> copies, LoggedMessages logged, ReadOptions options, Consumer<String> notes) {
+            String place,
+            List<MessageCopy> copies,
+            LoggedMessages logged,
+            ReadOptions options,
+            Consumer<String> notes) {
         this.place = place;
         this.copies = copies;
         this.logged = logged;
@@ -191,8 +195,8 @@ public final class ChannelMessages implements Closeable {
                 .orElse("");
         return new CorruptFileException(
                 place,
-                "message " + next + " is missing, although the old server has used the sequences up to "
-                        + usedUntil + cause);
+                "message " + next + " is missing, although the old server has used the sequences up to " + usedUntil
+                        + cause);
     }
 
     /** The sequence of the next message. */

@@ -40,7 +40,8 @@ final class OldCluster {
         }
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < stores.size(); i++) {
-            nodes.add(new Node(stores.get(i), readLog(logs.get(i), stores.get(i).server().getClusterId(), options, notes)));
+            nodes.add(new Node(
+                    stores.get(i), readLog(logs.get(i), stores.get(i).server().getClusterId(), options, notes)));
         }
         OldCluster cluster = new OldCluster(nodes);
         cluster.checkLogs();

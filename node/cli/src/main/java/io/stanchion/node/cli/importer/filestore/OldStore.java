@@ -72,11 +72,12 @@ public final class OldStore {
             throw new IOException((isOfCluster(one) ? other : one).place()
                     + " belongs to a server that was not in a cluster; import that directory alone");
         } else if (!one.server().getClusterId().equals(other.server().getClusterId())) {
-            throw new IOException(both + " belong to different clusters, " + one.server().getClusterId() + " and "
-                    + other.server().getClusterId() + "; name nodes of one cluster only");
-        } else if (one.server().getNodeId().equals(other.server().getNodeId())) {
             throw new IOException(
-                    both + " both belong to node " + one.server().getNodeId() + "; name the directories of different nodes");
+                    both + " belong to different clusters, " + one.server().getClusterId() + " and "
+                            + other.server().getClusterId() + "; name nodes of one cluster only");
+        } else if (one.server().getNodeId().equals(other.server().getNodeId())) {
+            throw new IOException(both + " both belong to node " + one.server().getNodeId()
+                    + "; name the directories of different nodes");
         }
     }
 
@@ -225,7 +226,9 @@ public final class OldStore {
             LoggedChannel logged = logged(channel);
             inLog = logged == null ? inLog : new LoggedMessages(cluster.log(), logged.publishes());
         }
-        String place = copies.isEmpty() ? stores.get(0).place() + ", channel " + channel : copies.get(0).place();
+        String place = copies.isEmpty()
+                ? stores.get(0).place() + ", channel " + channel
+                : copies.get(0).place();
         return new ChannelMessages(place, copies, inLog, options, notes);
     }
 

@@ -187,7 +187,8 @@ final class StoreDirectory implements ServerStore {
     }
 
     @Override
-    public List<StoredDurable> durables(String channel, ReadOptions options, Consumer<String> notes) throws IOException {
+    public List<StoredDurable> durables(String channel, ReadOptions options, Consumer<String> notes)
+            throws IOException {
         if (clientsCorruption != null) {
             options.skipOrThrow(clientsCorruption, notes);
         }

@@ -22,9 +22,8 @@ import org.jspecify.annotations.Nullable;
  * repeated at any time, because the log knows how far each channel has come. Without a cluster it only reads.
  */
 public final class StoreImporter {
-    private static final String SKIP_CORRUPT =
-            "; restore it from a copy, or use --skip-corrupt: then empty messages"
-                    + " take the place of those that cannot be read, and durables may get messages again";
+    private static final String SKIP_CORRUPT = "; restore it from a copy, or use --skip-corrupt: then empty messages"
+            + " take the place of those that cannot be read, and durables may get messages again";
 
     private static final String DELETE_HERE = "delete it with \"stanchion delete-channel\", and import again";
 

@@ -106,7 +106,9 @@ final class SubscriptionsFile {
 
     private void put(SubState state) {
         entries.merge(
-                state.getId(), new Member(state, new UnacknowledgedMessages()), (known, changed) -> new Member(state, known.pending()));
+                state.getId(),
+                new Member(state, new UnacknowledgedMessages()),
+                (known, changed) -> new Member(state, known.pending()));
     }
 
     private void end(long id) {
@@ -115,7 +117,9 @@ final class SubscriptionsFile {
             return;
         }
         String group = ended.state().getQueueGroup();
-        if (group.isEmpty() || entries.values().stream().noneMatch(other -> other.state().getQueueGroup().equals(group))) {
+        if (group.isEmpty()
+                || entries.values().stream()
+                        .noneMatch(other -> other.state().getQueueGroup().equals(group))) {
             possible.remove(key(ended.state())); // another group can take the name
         }
     }
@@ -145,9 +149,11 @@ final class SubscriptionsFile {
             if (update.getSequence() > entry.state().getLastSent()) {
                 entries.put(
                         update.getId(),
-                        new Member(entry.state().toBuilder()
-                                .setLastSent(update.getSequence())
-                                .build(), entry.pending()));
+                        new Member(
+                                entry.state().toBuilder()
+                                        .setLastSent(update.getSequence())
+                                        .build(),
+                                entry.pending()));
             }
         }
     }

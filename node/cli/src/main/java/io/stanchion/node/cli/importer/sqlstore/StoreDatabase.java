@@ -34,8 +34,9 @@ public final class StoreDatabase implements ServerStore, Closeable {
     private StoreDatabase(SqlReader reader) throws SQLException {
         this.reader = reader;
         server = reader.serverInfo()
-                .orElseThrow(() -> new SQLException("no nats-streaming-server has used it, because table ServerInfo is empty;"
-                        + " name the database that the old server was given with -sql_source"));
+                .orElseThrow(() ->
+                        new SQLException("no nats-streaming-server has used it, because table ServerInfo is empty;"
+                                + " name the database that the old server was given with -sql_source"));
         clients = reader.clients().stream().map(ClientInfo::getId).collect(Collectors.toSet());
         reader.channels().forEach(channel -> channels.put(channel.name(), channel));
     }
@@ -90,10 +91,12 @@ public final class StoreDatabase implements ServerStore, Closeable {
     }
 
     @Override
-    public List<StoredDurable> durables(String channel, ReadOptions options, Consumer<String> notes) throws IOException {
+    public List<StoredDurable> durables(String channel, ReadOptions options, Consumer<String> notes)
+            throws IOException {
         List<StoredConsumer.Member> subscriptions = new ArrayList<>();
         try {
-            reader.subscriptions(Objects.requireNonNull(channels.get(channel))).forEach(row -> subscriptions.add(row.toMember()));
+            reader.subscriptions(Objects.requireNonNull(channels.get(channel)))
+                    .forEach(row -> subscriptions.add(row.toMember()));
         } catch (SQLDataException e) {
             options.skipOrThrow(
                     new CorruptFileException(place(), SqlSource.reason(e)),
@@ -102,7 +105,10 @@ public final class StoreDatabase implements ServerStore, Closeable {
             throw unreadable(reader.source(), e);
         }
         StoredDurable.noteOthers(
-                subscriptions.stream().filter(member -> !StoredDurable.isDurable(member.state())).count(), notes);
+                subscriptions.stream()
+                        .filter(member -> !StoredDurable.isDurable(member.state()))
+                        .count(),
+                notes);
         return StoredConsumer.of(subscriptions, clients).stream()
                 .filter(StoredConsumer::isDurable)
                 .map(StoredConsumer::toDurable)

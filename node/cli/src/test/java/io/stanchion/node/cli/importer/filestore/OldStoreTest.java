@@ -180,8 +180,7 @@ class OldStoreTest {
         writer.file("orders/msgs.1.dat").untyped(message(1));
         writer.file("orders/msgs.3.dat").untyped(message(3));
 
-        assertThatThrownBy(() -> read(root, "orders", STRICT))
-                .hasMessageContaining("message 2 is missing");
+        assertThatThrownBy(() -> read(root, "orders", STRICT)).hasMessageContaining("message 2 is missing");
         assertThat(read(root, "orders", SKIPPING)).containsExactly("1 order 1", "2 ", "3 order 3");
     }
 
