@@ -39,7 +39,7 @@ public final class DatabaseServer implements AutoCloseable {
         this.options = options;
     }
 
-    /** @param options further arguments of the server */
+    /** Starts a server of its own, with further arguments. */
     public static DatabaseServer start(Dialect dialect, String... options) throws IOException, InterruptedException {
         DatabaseServer server = new DatabaseServer(dialect, List.of(options));
         boolean isRunning = false;
