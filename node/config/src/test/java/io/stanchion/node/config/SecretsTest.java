@@ -108,7 +108,8 @@ class SecretsTest {
                         "password",
                         "pass",
                         "token",
-                        "encryption_key",
+                        "ft_secret",
+"encryption_key",
                         "secret");
     }
 

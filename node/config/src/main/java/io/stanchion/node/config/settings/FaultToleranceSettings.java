@@ -73,7 +73,7 @@ public final class FaultToleranceSettings {
         }
         if (group.length() > GROUP_LENGTH_MAX
                 || (!values.get(ExternalSettings.NATS_SERVER).isEmpty()
-                        && !Subject.of(group).isLiteral())) {
+                        && (!Subject.of(group).isLiteral() || group.chars().anyMatch(Character::isWhitespace)))) {
             errors.add(
                     values.locationOf(GROUP),
                     "streaming.ft_group",
