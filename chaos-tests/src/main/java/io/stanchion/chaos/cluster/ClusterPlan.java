@@ -128,7 +128,8 @@ public record ClusterPlan(
             String routes = nodes.stream()
                     .map(peer -> "\"nats://" + peer.host() + ":" + peer.peerPort() + '"')
                     .collect(Collectors.joining(", "));
-            text.append("cluster { listen: \"%s:%d\", routes: [%s] }\n".formatted(node.host(), node.peerPort(), routes));
+            text.append(
+                    "cluster { listen: \"%s:%d\", routes: [%s] }\n".formatted(node.host(), node.peerPort(), routes));
         }
         text.append("streaming {\n");
         text.append("  id: ").append(clusterId).append('\n');

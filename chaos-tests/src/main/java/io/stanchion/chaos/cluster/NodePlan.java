@@ -9,12 +9,20 @@ import java.nio.file.Path;
  * @param peerPort its node-to-node port; the port after it is the node's Raft port
  * @param directory of its configuration and log, and of its data when it has no disk of its own
  */
-public record NodePlan(String id, String host, int clientPort, int monitorPort, int peerPort, Path directory, Path dataDirectory) {
+public record NodePlan(
+        String id, String host, int clientPort, int monitorPort, int peerPort, Path directory, Path dataDirectory) {
     private static final String DISK = "disk";
 
     /** The data is below the mount point, because a fresh ext4 is not quite an empty directory. */
     public NodePlan(String id, String host, int clientPort, int monitorPort, int peerPort, Path directory) {
-        this(id, host, clientPort, monitorPort, peerPort, directory, directory.resolve(DISK).resolve("data"));
+        this(
+                id,
+                host,
+                clientPort,
+                monitorPort,
+                peerPort,
+                directory,
+                directory.resolve(DISK).resolve("data"));
     }
 
     public String clientUrl() {

@@ -119,10 +119,12 @@ public final class ProcessCluster implements AutoCloseable {
         boolean isServed = Await.tryUntil(limit, () -> {
             active.clear();
             members.stream().filter(node -> node.monitor().isActive()).forEach(active::add);
-            return active.size() > 1 || active.stream().anyMatch(node -> node.monitor().isReady());
+            return active.size() > 1
+                    || active.stream().anyMatch(node -> node.monitor().isReady());
         });
         if (!isServed || active.size() > 1) {
-            throw new NodeException(isServed ? "several servers are active" : "no server was active after " + limit.toSeconds() + " s");
+            throw new NodeException(
+                    isServed ? "several servers are active" : "no server was active after " + limit.toSeconds() + " s");
         }
         return active.get(0);
     }

@@ -91,13 +91,15 @@ final class ActiveServerFault {
      * An NFS server takes all locks from a frozen machine. Deleting the lock files has the same effect. The old server continues during the
      * takeover or after it, and must exit.
      */
-    private static void loseLocks(List<NodeProcess> chosen, ProcessCluster group, RandomGenerator random, FaultLog faults)
+    private static void loseLocks(
+            List<NodeProcess> chosen, ProcessCluster group, RandomGenerator random, FaultLog faults)
             throws IOException, InterruptedException {
         NodeProcess active = chosen.get(0);
         faults.record("SIGSTOP " + active.id() + ", which loses its file locks");
         active.pause();
         try (Stream<Path> files = Files.walk(active.dataDirectory())) {
-            for (Path lock : files.filter(file -> OTHER_LOCKS.contains(String.valueOf(file.getFileName()))).toList()) {
+            for (Path lock : files.filter(file -> OTHER_LOCKS.contains(String.valueOf(file.getFileName())))
+                    .toList()) {
                 Files.delete(lock);
             }
             Files.delete(active.dataDirectory().resolve(GROUP_LOCK));
@@ -112,6 +114,7 @@ final class ActiveServerFault {
     }
 
     private static void awaitTakeover(NodeProcess former, ProcessCluster group, FaultLog faults) {
-        faults.record(group.awaitActive(group.followersOf(former), TAKEOVER_LIMIT).id() + " has taken over");
+        faults.record(
+                group.awaitActive(group.followersOf(former), TAKEOVER_LIMIT).id() + " has taken over");
     }
 }

@@ -18,7 +18,9 @@ public final class Nemeses {
 
     /** Those that run on a fault-tolerance group. */
     public static List<Nemesis> ofFaultTolerance() {
-        return ALL.stream().filter(nemesis -> nemesis.requirements().parts().contains(ClusterRequirements.Part.SHARED_STORE)).toList();
+        return ALL.stream()
+                .filter(nemesis -> nemesis.requirements().parts().contains(ClusterRequirements.Part.SHARED_STORE))
+                .toList();
     }
 
     public static Optional<Nemesis> named(String name) {

@@ -202,7 +202,9 @@ final class Round {
                 ? cluster.followersOf(cluster.awaitActive(cluster.nodes(), settings.readyMax()))
                 : List.of();
         standbys.forEach(NodeProcess::kill); // first, or they would take over
-        List<NodeProcess> owners = cluster.nodes().stream().filter(node -> !standbys.contains(node)).toList();
+        List<NodeProcess> owners = cluster.nodes().stream()
+                .filter(node -> !standbys.contains(node))
+                .toList();
         askedMillis = System.currentTimeMillis();
         for (NodeProcess node : owners) {
             int status = node.terminate(Duration.ofSeconds(30));

@@ -73,7 +73,10 @@ class FaultToleranceIT {
                 StreamingConnection session = NatsStreaming.connect(
                         CLUSTER,
                         "client",
-                        new Options.Builder().natsConn(nats).connectWait(TIMEOUT).build())) {
+                        new Options.Builder()
+                                .natsConn(nats)
+                                .connectWait(TIMEOUT)
+                                .build())) {
             Set<String> received = ConcurrentHashMap.newKeySet();
             session.subscribe(
                     "orders",

@@ -152,7 +152,9 @@ public final class LogCheck {
         Optional<Path> current = current(raft);
         return current.isEmpty()
                 ? List.of()
-                : segments(current.get()).stream().filter(LogSegmentFile::isOpen).toList();
+                : segments(current.get()).stream()
+                        .filter(LogSegmentFile::isOpen)
+                        .toList();
     }
 
     /** Deletes all entries, but not the vote and the members. */

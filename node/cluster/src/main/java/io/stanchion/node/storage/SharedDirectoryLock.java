@@ -77,7 +77,8 @@ public final class SharedDirectoryLock implements StoreLock {
             wasHeldByAnother = true;
             return false;
         }
-        // Without that proof of working locks, an owner may be running. It stays undisturbed until the probe for rivals has ended.
+        // Without that proof of working locks, an owner may be running. It stays undisturbed until the probe for rivals
+        // has ended.
         if (wasHeldByAnother) {
             claim();
         }

@@ -17,7 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param isAdvertised whether the active server may tell its clients the address of this member
  */
 public record FaultToleranceConfig(
-        String group, boolean hasStandbys, Secret secret, @Nullable HostPort routeListener, List<HostPort> routes, boolean isAdvertised) {
+        String group,
+        boolean hasStandbys,
+        Secret secret,
+        @Nullable HostPort routeListener,
+        List<HostPort> routes,
+        boolean isAdvertised) {
     public boolean isOn() {
         return !group.isEmpty();
     }

@@ -109,7 +109,7 @@ class SecretsTest {
                         "pass",
                         "token",
                         "ft_secret",
-"encryption_key",
+                        "encryption_key",
                         "secret");
     }
 

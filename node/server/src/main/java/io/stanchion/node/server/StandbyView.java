@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param server a gateway without a port, for the configured limits and certificates
  */
-record StandbyView(Activation activation, NatsServer server, AdminConfig admin, Instant configLoadTime) implements NodeView {
+record StandbyView(Activation activation, NatsServer server, AdminConfig admin, Instant configLoadTime)
+        implements NodeView {
     @Override
     public String notReadyReason() {
         return activation.notServingReason();

@@ -287,8 +287,8 @@ final class LocalNodes {
     }
 
     static Found chooseAny(List<Running> running) throws IOException {
-        List<Running> askable =
-                oneForEachPort(running.stream().filter(each -> each.address.port() > 0).toList());
+        List<Running> askable = oneForEachPort(
+                running.stream().filter(each -> each.address.port() > 0).toList());
         if (askable.isEmpty() && !running.isEmpty()) {
             throw new IOException(
                     "the node on this machine cannot be asked: it is still starting (see /healthz), or this user must not read its"

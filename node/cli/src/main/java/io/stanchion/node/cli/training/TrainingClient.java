@@ -60,7 +60,8 @@ final class TrainingClient implements AutoCloseable {
     }
 
     /** @param token empty if the server needs no login */
-    static TrainingClient connect(int port, String token, String cluster) throws IOException, InterruptedException, TimeoutException {
+    static TrainingClient connect(int port, String token, String cluster)
+            throws IOException, InterruptedException, TimeoutException {
         Connection nats = Nats.connect(Options.builder()
                 .server("nats://" + (token.isEmpty() ? "" : token + "@") + "127.0.0.1:" + port)
                 .noReconnect()

@@ -48,7 +48,7 @@ public final class FaultToleranceSettings {
                 values.get(SECRET),
                 usesRoutes ? listener(values) : null,
                 usesRoutes ? routes(values) : List.of(),
- usesRoutes && inBlock(values, "no_advertise").allMatch(FeaturePredicate::isOff));
+                usesRoutes && inBlock(values, "no_advertise").allMatch(FeaturePredicate::isOff));
     }
 
     /** Whether several processes take turns on one store. */
@@ -138,7 +138,8 @@ public final class FaultToleranceSettings {
     private static Stream<String> routeUrls(SettingValues values) {
         ConfigValue flag = values.find(ServerModes.ROUTES);
         return (flag != null ? Stream.of(flag) : inBlock(values, "routes"))
-                .flatMap(value -> value instanceof ConfigValue.Listing list ? list.elements().stream() : Stream.of(value))
+                .flatMap(value ->
+                        value instanceof ConfigValue.Listing list ? list.elements().stream() : Stream.of(value))
                 .flatMap(value -> Stream.of(textOf(value).split(",", -1)))
                 .map(String::strip)
                 .filter(url -> !url.isEmpty());

@@ -46,8 +46,7 @@ public final class ServerModes {
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
     public static boolean mayRefuse(Setting<?> setting) {
-        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, PARTITIONING)
-                .contains(setting);
+        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, PARTITIONING).contains(setting);
     }
 
     /** Sets the defaults that depend on the name of this program or on other values. */
@@ -125,7 +124,10 @@ public final class ServerModes {
     /** Cluster nodes are connected anyway. A standalone server with routes would be cut off from the servers that they lead to. */
     private void checkRoutes(Setting<ConfigValue> setting, String key, String... links) {
         ConfigValue value = values.find(setting);
-        if (value != null && FeaturePredicate.asksFor(value, links) && !isClustered() && !FaultToleranceSettings.hasStandbys(values)) {
+        if (value != null
+                && FeaturePredicate.asksFor(value, links)
+                && !isClustered()
+                && !FaultToleranceSettings.hasStandbys(values)) {
             errors.add(
                     values.locationOf(setting),
                     key + "routes to other NATS servers are not supported; remove them, list all nodes in"

@@ -48,7 +48,11 @@ final class ExporterMetrics {
         families.untyped("nss_server_channels", "Total channels", held, MachineTotals::channels);
         families.untyped("nss_server_subscriptions", "Total subscriptions", held, MachineTotals::subscriptions);
         families.untyped("nss_server_clients", "Total clients", held, MachineTotals::sessions);
-        families.gauge("nss_server_active", "Active server", counted, unused -> node.faultTolerance().isActive() ? 1 : 0);
+        families.gauge(
+                "nss_server_active",
+                "Active server",
+                counted,
+                unused -> node.faultTolerance().isActive() ? 1 : 0);
         Labels info = MetricFamilies.labels(
                 "server_id",
                 id,

@@ -114,9 +114,15 @@ public final class MetricsPage {
 
     private void faultTolerance(FaultToleranceStatus.State state) {
         if (state != FaultToleranceStatus.State.OFF) {
-            gauge("stanchion_ft_active", "1 on the active server of a fault-tolerance group, 0 on a standby", () -> node.faultTolerance().isActive() ? 1 : 0);
+            gauge(
+                    "stanchion_ft_active",
+                    "1 on the active server of a fault-tolerance group, 0 on a standby",
+                    () -> node.faultTolerance().isActive() ? 1 : 0);
         }
-            gauge("stanchion_ft_rivals", "1 if another server of the fault-tolerance group is active on another store", () -> node.faultTolerance().hasRival() ? 1 : 0);
+        gauge(
+                "stanchion_ft_rivals",
+                "1 if another server of the fault-tolerance group is active on another store",
+                () -> node.faultTolerance().hasRival() ? 1 : 0);
     }
 
     private void gateway(NodeView node) {

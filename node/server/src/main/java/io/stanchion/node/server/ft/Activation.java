@@ -177,7 +177,8 @@ public final class Activation {
         if (!config.streaming().external().isOn()
                 && group.routeListener() == null
                 && group.routes().isEmpty()) {
-            log.warn("STREAM: ft: without routes, a member with another store goes unnoticed; list the members in cluster { listen, routes }");
+            log.warn(
+                    "STREAM: ft: without routes, a member with another store goes unnoticed; list the members in cluster { listen, routes }");
             return Optional.empty();
         }
         boolean hasData = Files.exists(DataDirectory.logIn(config.streaming().directory()));

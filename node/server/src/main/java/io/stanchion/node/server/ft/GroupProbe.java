@@ -108,7 +108,9 @@ final class GroupProbe implements ProbeTransport.Receiver {
                 codec.decode(bytes).filter(found -> isOtherMember(found.probe().getSender()));
         if (received.isPresent() && !received.get().isAuthentic() && !hasWarnedOfSecret) {
             hasWarnedOfSecret = true;
-            log.warn("STREAM: ft: ignoring a probe {} that lacks this member's secret; set the same ft_secret on all members", origin);
+            log.warn(
+                    "STREAM: ft: ignoring a probe {} that lacks this member's secret; set the same ft_secret on all members",
+                    origin);
         }
         return received.filter(ProbeCodec.Received::isAuthentic).map(ProbeCodec.Received::probe);
     }

@@ -29,7 +29,8 @@ final class NatsTransport implements ProbeTransport {
         String clusterId = config.streaming().clusterId();
         NatsTransport transport = new NatsTransport(
                 ExternalNats.connect(config.streaming().external(), "_NSS-" + clusterId + "-ft", onClosed),
-                Subject.of("_STAN.ft." + clusterId + "." + config.faultTolerance().group()));
+                Subject.of(
+                        "_STAN.ft." + clusterId + "." + config.faultTolerance().group()));
         transport.subscribe(receiver);
         return transport;
     }
