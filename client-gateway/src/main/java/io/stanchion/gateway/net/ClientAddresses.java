@@ -1,5 +1,6 @@
 package io.stanchion.gateway.net;
 
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -15,5 +16,13 @@ public record ClientAddresses(List<String> nats, List<String> webSocket) {
     public ClientAddresses {
         nats = List.copyOf(nats);
         webSocket = List.copyOf(webSocket);
+    }
+
+    /** The addresses that a server with this configuration would advertise, except for ports that are chosen at the start. */
+    public static ClientAddresses of(GatewayConfig config) throws IOException {
+        WebSocketConfig web = config.webSocket();
+        return new ClientAddresses(
+                config.port() > 0 ? ClientUrls.of(config, config.port()) : List.of(),
+                web.port() > 0 ? ClientUrls.of(web.host(), web.advertise(), web.port()) : List.of());
     }
 }

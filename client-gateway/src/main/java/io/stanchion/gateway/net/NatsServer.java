@@ -284,14 +284,6 @@ public final class NatsServer implements AutoCloseable {
         return ClientUrls.ofListener(host, port);
     }
 
-    /** The addresses that a server with this configuration would advertise, except for ports that are chosen at the start. */
-    public static ClientAddresses addressesOf(GatewayConfig config) throws IOException {
-        WebSocketConfig web = config.webSocket();
-        return new ClientAddresses(
-                config.port() > 0 ? ClientUrls.of(config, config.port()) : List.of(),
-                web.port() > 0 ? ClientUrls.of(web.host(), web.advertise(), web.port()) : List.of());
-    }
-
     public ConnectionLimits limits() {
         return state.limits();
     }

@@ -100,7 +100,9 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
         }
         if (!leaderNodeId.isEmpty()) {
             leaderChanges.incrementAndGet();
-            lines.onRecovered();
+            if (lines.isClustered()) { // a single node has not replayed its log yet, and would report too few channels
+                lines.onRecovered();
+            }
             raftLog.onLeaderChanged();
         }
     }

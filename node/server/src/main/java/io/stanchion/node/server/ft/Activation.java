@@ -1,7 +1,6 @@
 package io.stanchion.node.server.ft;
 
 import io.stanchion.gateway.net.ClientAddresses;
-import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.node.cluster.NodeEvents;
 import io.stanchion.node.config.FaultToleranceConfig;
 import io.stanchion.node.config.NodeConfig;
@@ -98,7 +97,7 @@ public final class Activation {
                 .setServerId(serverId);
         boolean isExternal = config.streaming().external().isOn();
         if (group.isAdvertised()) {
-            ClientAddresses clients = NatsServer.addressesOf(config.gateway());
+            ClientAddresses clients = ClientAddresses.of(config.gateway());
             self.addAllClientUrls(clients.nats()).addAllWebsocketUrls(clients.webSocket());
         }
         GroupProbe probe = new GroupProbe(
