@@ -144,7 +144,9 @@ public final class ServerModes {
                     key
                             + (isClustered()
                                     ? "no effect here: the nodes in streaming.cluster.peers are linked automatically"
-                                    : "no effect here: this is a single server, which does not listen for routes"));
+                                    : FaultToleranceSettings.hasStandbys(values)
+                                            ? "no effect here: the members of the group probe each other through nats_server_url"
+                                            : "no effect here: this is a single server, which does not listen for routes"));
         }
     }
 }
