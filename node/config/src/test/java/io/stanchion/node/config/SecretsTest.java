@@ -108,6 +108,7 @@ class SecretsTest {
                         "password",
                         "pass",
                         "token",
+                        "ft_secret",
                         "encryption_key",
                         "secret");
     }

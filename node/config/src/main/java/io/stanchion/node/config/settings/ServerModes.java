@@ -47,8 +47,7 @@ public final class ServerModes {
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
     public static boolean mayRefuse(Setting<?> setting) {
-        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, PARTITIONING)
-                .contains(setting);
+        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, PARTITIONING).contains(setting);
     }
 
     /** Sets the defaults that depend on the name of this program or on other values. */
@@ -127,7 +126,10 @@ public final class ServerModes {
     /** Cluster nodes are connected anyway. A standalone server with routes would be cut off from the servers that they lead to. */
     private void checkRoutes(Setting<ConfigValue> setting, String key, String... links) {
         ConfigValue value = values.find(setting);
-        if (value != null && FeaturePredicate.asksFor(value, links) && !isClustered() && !FaultToleranceSettings.hasStandbys(values)) {
+        if (value != null
+                && FeaturePredicate.asksFor(value, links)
+                && !isClustered()
+                && !FaultToleranceSettings.hasStandbys(values)) {
             errors.add(
                     values.locationOf(setting),
                     key + "routes to other NATS servers are not supported; remove them, list all nodes in"
@@ -144,7 +146,9 @@ public final class ServerModes {
                     key
                             + (isClustered()
                                     ? "no effect here: the nodes in streaming.cluster.peers are linked automatically"
-                                    : "no effect here: this is a single server, which does not listen for routes"));
+                                    : FaultToleranceSettings.hasStandbys(values)
+                                            ? "no effect here: the members of the group probe each other through nats_server_url"
+                                            : "no effect here: this is a single server, which does not listen for routes"));
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.stanchion.node.server.ft;
 
 import io.stanchion.gateway.net.ClientAddresses;
-import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.node.cluster.NodeEvents;
 import io.stanchion.node.config.FaultToleranceConfig;
 import io.stanchion.node.config.NodeConfig;
@@ -99,7 +98,7 @@ public final class Activation {
                 .setServerId(serverId);
         boolean isExternal = config.streaming().external().isOn();
         if (group.isAdvertised()) {
-            ClientAddresses clients = NatsServer.addressesOf(config.gateway());
+            ClientAddresses clients = ClientAddresses.of(config.gateway());
             self.addAllClientUrls(clients.nats()).addAllWebsocketUrls(clients.webSocket());
         }
         GroupProbe probe = new GroupProbe(
@@ -178,7 +177,8 @@ public final class Activation {
         if (!config.streaming().external().isOn()
                 && group.routeListener() == null
                 && group.routes().isEmpty()) {
-            log.warn("STREAM: ft: without routes, a member with another store goes unnoticed; list the members in cluster { listen, routes }");
+            log.warn(
+                    "STREAM: ft: without routes, a member with another store goes unnoticed; list the members in cluster { listen, routes }");
             return Optional.empty();
         }
         boolean hasData = Files.exists(DataDirectory.logIn(config.streaming().directory()));
