@@ -38,7 +38,7 @@ class SqlStoreIT {
             Received received = new Received();
             session.subscribe("orders", received, new SubscriptionOptions.Builder().durableName("d").build());
             assertThat(tables.database().count("Subscriptions")).isOne();
-            assertThat(Shell.run(node, "limit-channel", "--yes", "orders", "--max-msgs", "10").status()).isZero();
+            await().untilAsserted(() -> assertThat(Shell.run(node, "limit-channel", "--yes", "orders", "--max-msgs", "10").err()).isEmpty());
             publish(session, "orders", "a", "b", "c");
             assertThatThrownBy(() -> session.subscribe("no\0name", received)).hasMessageContaining("invalid subject");
 

@@ -118,13 +118,13 @@ public final class DatabaseServer implements AutoCloseable {
         started.awaitOutput(dialect == Dialect.POSTGRES ? "ready to accept connections" : "ready for connections");
     }
 
-    /** Ends the server at once, as a crash would, with all connections. */
+    /** Ends the server with all connections. PostgreSQL ends as in a crash; MariaDB could not recover before its first checkpoint. */
     public void stop() throws IOException, InterruptedException {
         ChildProcess running = process;
         process = null;
         if (running != null) {
             if (running.isAlive()) {
-                String signal = dialect == Dialect.POSTGRES ? "-QUIT" : "-KILL";
+                String signal = dialect == Dialect.POSTGRES ? "-QUIT" : "-TERM";
                 ChildProcess.run(new ProcessBuilder("kill", signal, Long.toString(running.pid())));
             }
             running.close();

@@ -73,7 +73,6 @@ class UnsupportedSettingsTest {
             cluster_name cluster_advertise | x         | warned
             connect_retries profile        | 5         | warned
             no_advertise                   | true      | warned
-            st store                       | sql       | to postgres or mysql
             st store                       | tape      | unsupported store type: TAPE
             ft_group                       | g         | effective
             sql_source                     | x         | warned

@@ -189,7 +189,7 @@ public final class SqlMirror implements AutoCloseable {
 
     private void onConflict(WriterClaim term, String reason) {
         if (!target.isStore()) {
-            onOutage(term, "it is left unchanged, because " + reason + "; point sql_mirror at an empty database, or drop all its tables");
+            onOutage(term, reason + ", and is left unchanged; point sql_mirror at an empty database, or drop all its tables");
         }
         health = Health.DOWN;
         listener.onConflict(reason);
