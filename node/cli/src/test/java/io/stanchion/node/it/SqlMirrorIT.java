@@ -27,28 +27,37 @@ class SqlMirrorIT {
     void shouldFollowMessagesTrimmingDurablesAndRecreatedChannels() throws Exception {
         TestDatabase database = TestDatabase.create(Dialect.POSTGRES);
         SqlTables tables = new SqlTables(database);
-        try (TestCluster cluster = TestCluster.start(1, List.of(tables.setting("sql_mirror"), "store_limits { max_msgs: 3 }"));
+        try (TestCluster cluster =
+                        TestCluster.start(1, List.of(tables.setting("sql_mirror"), "store_limits { max_msgs: 3 }"));
                 StanClients clients = new StanClients(cluster)) {
             TestNode node = cluster.awaitLeader();
             StreamingConnection session = clients.open("client", node);
             Received received = new Received();
             Subscription durable = session.subscribe(
-                    "orders", received, new SubscriptionOptions.Builder().durableName("d").manualAcks().build());
+                    "orders",
+                    received,
+                    new SubscriptionOptions.Builder()
+                            .durableName("d")
+                            .manualAcks()
+                            .build());
             session.subscribe("other", new Received());
             publish(session, "orders", "a", "b");
             await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1a", "2b"));
             await().until(() -> database.count("SubsPending WHERE pending = '[1,2]'") == 1);
             received.ackAll();
-            await().until(() -> database.count("SubsPending") == 0 && database.count("Subscriptions WHERE lastsent = 2") == 1);
+            await().until(() ->
+                    database.count("SubsPending") == 0 && database.count("Subscriptions WHERE lastsent = 2") == 1);
             durable.unsubscribe();
             await().until(() -> database.count("Subscriptions") == 0);
 
             publish(session, "orders", "c", "d", "e");
             await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("3c", "4d", "5e"));
-            assertThat(Shell.run(node, "purge", "--yes", "orders", "--all").status()).isZero();
+            assertThat(Shell.runOnSingle(node, "purge", "--yes", "orders", "--all").status())
+                    .isZero();
             await().until(() -> database.count("Messages") == 0 && database.count("Channels WHERE maxseq = 5") == 1);
 
-            assertThat(Shell.run(node, "delete-channel", "--yes", "orders").status()).isZero();
+            assertThat(Shell.runOnSingle(node, "delete-channel", "--yes", "orders").status())
+                    .isZero();
             publish(session, "orders", "new");
             await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1new"));
             await().until(() -> database.count("Channels") == 2);
@@ -65,7 +74,8 @@ class SqlMirrorIT {
                 publish(clients.open("client", node), "orders", "a");
             }
             await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1a"));
-            tables.database().execute("UPDATE StanchionMirror SET term = 0, logindex = -1"); // as if the new log had passed them
+            tables.database()
+                    .execute("UPDATE StanchionMirror SET term = 0, logindex = -1"); // as if the new log had passed them
             node.stopAbruptly();
             node.loseData();
 
@@ -87,7 +97,10 @@ class SqlMirrorIT {
                     StanClients clients = new StanClients(cluster)) {
                 TestNode follower = cluster.awaitFollower();
                 StreamingConnection session = clients.open("client", follower);
-                session.subscribe("orders", message -> {}, new SubscriptionOptions.Builder().durableName("d").build());
+                session.subscribe(
+                        "orders",
+                        message -> {},
+                        new SubscriptionOptions.Builder().durableName("d").build());
                 publish(session, "recreated", "old", "old");
                 publishNumbers(session, 1, 25_000);
                 TestNode stopped = cluster.stopLeader();
@@ -96,8 +109,11 @@ class SqlMirrorIT {
                 cluster.restart(stopped);
 
                 server.stop();
-                await().untilAsserted(() -> assertThat(cluster.awaitLeader().metrics()).contains(DOWN));
-                assertThat(Shell.run(follower, "delete-channel", "--yes", "recreated").status()).isZero();
+                await().untilAsserted(() ->
+                        assertThat(cluster.awaitLeader().metrics()).contains(DOWN));
+                assertThat(Shell.run(follower, "delete-channel", "--yes", "recreated")
+                                .status())
+                        .isZero();
                 publish(session, "recreated", "x", "y", "z");
                 publishNumbers(session, 26_001, 60_000);
                 assertThat(cluster.awaitLeader().metrics()).doesNotContain("stanchion_sql_lag_seconds 0.0");
@@ -105,7 +121,8 @@ class SqlMirrorIT {
                 server.restart();
 
                 await().until(() -> tables.database().count("Subscriptions WHERE lastsent = 60000") == 1);
-                await().untilAsserted(() -> assertThat(stopped.metrics()).contains(UP, "stanchion_sql_lag_seconds 0.0"));
+                await().untilAsserted(
+                                () -> assertThat(stopped.metrics()).contains(UP, "stanchion_sql_lag_seconds 0.0"));
                 List<String> expected = new ArrayList<>();
                 for (int i = 30_001; i <= 60_000; i++) {
                     expected.add(i + ":" + i);

@@ -36,9 +36,12 @@ class SqlStoreIT {
             TestNode node = cluster.awaitLeader();
             StreamingConnection session = clients.open("client", node);
             Received received = new Received();
-            session.subscribe("orders", received, new SubscriptionOptions.Builder().durableName("d").build());
+            session.subscribe(
+                    "orders",
+                    received,
+                    new SubscriptionOptions.Builder().durableName("d").build());
             assertThat(tables.database().count("Subscriptions")).isOne();
-            await().untilAsserted(() -> assertThat(Shell.run(node, "limit-channel", "--yes", "orders", "--max-msgs", "10").err()).isEmpty());
+            assertThat(Shell.runOnSingle(node, "limit-channel", "--yes", "orders", "--max-msgs", "10").status()).isZero();
             publish(session, "orders", "a", "b", "c");
             assertThatThrownBy(() -> session.subscribe("no\0name", received)).hasMessageContaining("invalid subject");
 
@@ -100,12 +103,14 @@ class SqlStoreIT {
 
                 server.stop();
                 await().until(node::health, reason -> reason.contains("SQL database is unavailable"));
-                assertThatThrownBy(() -> publish(session, "orders", "refused")).hasMessageContaining("SQL database is unavailable");
+                assertThatThrownBy(() -> publish(session, "orders", "refused"))
+                        .hasMessageContaining("SQL database is unavailable");
                 server.restart();
                 node.awaitReady();
 
                 if (dialect == Dialect.MYSQL) {
-                    assertThatThrownBy(() -> session.publish("orders", new byte[70_000])).hasMessageContaining("maximum payload");
+                    assertThatThrownBy(() -> session.publish("orders", new byte[70_000]))
+                            .hasMessageContaining("maximum payload");
                 }
                 publish(session, "orders", "b");
                 assertThat(tables.messages("orders")).containsExactly("1a", "2b");
@@ -123,7 +128,13 @@ class SqlStoreIT {
                 StanClients clients = new StanClients(cluster)) {
             TestNode node = cluster.awaitLeader();
             StreamingConnection session = clients.open("client", node);
-            session.subscribe("orders", new Received(), new SubscriptionOptions.Builder().durableName("d").manualAcks().build());
+            session.subscribe(
+                    "orders",
+                    new Received(),
+                    new SubscriptionOptions.Builder()
+                            .durableName("d")
+                            .manualAcks()
+                            .build());
             publish(session, "orders", "a", "b");
             await().until(() -> tables.database().count("Subscriptions WHERE lastsent = 2") == 1);
             Path marker = Files.createFile(node.data().resolve("sql-cache/marker"));

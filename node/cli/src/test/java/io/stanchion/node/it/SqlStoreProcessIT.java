@@ -67,7 +67,8 @@ class SqlStoreProcessIT {
         for (int round = 0; round < 3; round++) {
             ChildProcess server = start(file, READY);
             StreamingConnection session = connect("client" + round, 0);
-            session.subscribe("orders", message -> delivered.add(message.getSequence() + new String(message.getData(), UTF_8)));
+            session.subscribe(
+                    "orders", message -> delivered.add(message.getSequence() + new String(message.getData(), UTF_8)));
             Semaphore window = new Semaphore(2_000);
             for (int i = 0; i < 20_000; i++) {
                 String text = ":" + round + "." + i;
@@ -92,12 +93,19 @@ class SqlStoreProcessIT {
         Received replayed = new Received();
         StreamingConnection reader = connect("reader", 0);
         publish(reader, "orders", ":end");
-        reader.subscribe("orders", replayed, new SubscriptionOptions.Builder().deliverAllAvailable().build());
+        reader.subscribe(
+                "orders",
+                replayed,
+                new SubscriptionOptions.Builder().deliverAllAvailable().build());
         List<String> stored = tables.messages("orders");
         replayed.awaitCount(stored.size());
         assertThat(acknowledged).hasSizeGreaterThanOrEqualTo(54_000);
-        assertThat(new HashSet<>(replayed.texts()).containsAll(acknowledged)).as("all acknowledged messages").isTrue();
-        assertThat(new HashSet<>(stored).containsAll(delivered)).as("all deliveries, with their sequences").isTrue();
+        assertThat(new HashSet<>(replayed.texts()).containsAll(acknowledged))
+                .as("all acknowledged messages")
+                .isTrue();
+        assertThat(new HashSet<>(stored).containsAll(delivered))
+                .as("all deliveries, with their sequences")
+                .isTrue();
         assertThat(stored.get(stored.size() - 1)).isEqualTo(stored.size() + ":end");
     }
 
@@ -133,12 +141,14 @@ class SqlStoreProcessIT {
 
         signal("KILL", first);
         Connection nats = session.getNatsConnection();
-        await().until(() -> nats.getStatus() == Connection.Status.CONNECTED && nats.getServerInfo().getPort() == firstPort + 1);
+        await().until(() -> nats.getStatus() == Connection.Status.CONNECTED
+                && nats.getServerInfo().getPort() == firstPort + 1);
         publish(session, "orders", "b");
 
         received.awaitTextsOnceOrMore("a", "b");
         assertThat(tables.messages("orders")).containsExactly("1a", "2b");
-        assertThat(start(file(tables, 0, ""), "in use by another server").awaitExit(1, TIMEOUT)).doesNotContain(TestDatabase.PASSWORD);
+        assertThat(start(file(tables, 0, ""), "in use by another server").awaitExit(1, TIMEOUT))
+                .doesNotContain(TestDatabase.PASSWORD);
     }
 
     @ParameterizedTest
@@ -148,14 +158,22 @@ class SqlStoreProcessIT {
         Path file = file(tables, 0, "encryption_key: \"a key\", dir: \"" + directory.resolve("data") + "\"");
         List<String> texts = List.of("a", "b", "c", "d", "e");
         for (int turn = 0; turn < texts.size() - 1; turn++) {
-            ProcessBuilder command = turn % 2 == 0 ? ExternalProgram.NATS_STREAMING_SERVER.command("-c", file.toString()) : ours(file);
+            ProcessBuilder command =
+                    turn % 2 == 0 ? ExternalProgram.NATS_STREAMING_SERVER.command("-c", file.toString()) : ours(file);
             try (ChildProcess server = new ChildProcess(command)) {
                 server.awaitOutput(READY);
                 try (StreamingConnection session = connect("client", 0)) {
                     Received received = new Received();
-                    session.subscribe("orders", received, new SubscriptionOptions.Builder().durableName("d").manualAcks().build());
+                    session.subscribe(
+                            "orders",
+                            received,
+                            new SubscriptionOptions.Builder()
+                                    .durableName("d")
+                                    .manualAcks()
+                                    .build());
                     publish(session, "orders", texts.get(turn));
-                    received.awaitTexts(texts.subList(Math.max(0, turn - 1), turn + 1).toArray(String[]::new));
+                    received.awaitTexts(
+                            texts.subList(Math.max(0, turn - 1), turn + 1).toArray(String[]::new));
                     if (turn > 0) {
                         received.all().get(0).ack(); // the newest message stays pending
                     }
@@ -175,7 +193,8 @@ class SqlStoreProcessIT {
                   %s
                   %s
                 }
-                """.formatted(firstPort + member, tables.setting("sql"), settings));
+                """.formatted(
+                        firstPort + member, tables.setting("sql"), settings));
     }
 
     private ProcessBuilder ours(Path file) {
@@ -214,6 +233,9 @@ class SqlStoreProcessIT {
         }
         Connection nats = Nats.connect(options.build());
         opened.push(nats);
-        return NatsStreaming.connect("sql", clientId, new Options.Builder().natsConn(nats).connectWait(TIMEOUT).build());
+        return NatsStreaming.connect(
+                "sql",
+                clientId,
+                new Options.Builder().natsConn(nats).connectWait(TIMEOUT).build());
     }
 }

@@ -19,8 +19,8 @@ record SqlTables(TestDatabase database) {
 
     /** Each as its sequence and its text: "1a". */
     List<String> messages(String channel) throws SQLException, IOException {
-        String query = "SELECT m.data FROM Messages m JOIN Channels c ON c.id = m.id WHERE NOT c.deleted AND c.name = '" + channel
-                + "' ORDER BY m.seq";
+        String query = "SELECT m.data FROM Messages m JOIN Channels c ON c.id = m.id WHERE NOT c.deleted AND c.name = '"
+                + channel + "' ORDER BY m.seq";
         List<String> messages = new ArrayList<>();
         try (Connection connection = database.sqlSource().connect();
                 Statement statement = connection.createStatement();

@@ -42,7 +42,12 @@ final class FaultTolerance {
      * @param databaseLock empty if the store is a directory
      * @throws IOException if the store is unusable, or a port is taken
      */
-    static FaultTolerance awaitTurn(NodeConfig config, String serverId, Optional<StoreLock> databaseLock, NodeEvents events, CloseStack closeStack)
+    static FaultTolerance awaitTurn(
+            NodeConfig config,
+            String serverId,
+            Optional<StoreLock> databaseLock,
+            NodeEvents events,
+            CloseStack closeStack)
             throws IOException, InterruptedException {
         if (!config.faultTolerance().hasStandbys()) {
             return new FaultTolerance(config.faultTolerance().isOn(), null);

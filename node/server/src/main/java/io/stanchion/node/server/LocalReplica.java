@@ -31,7 +31,12 @@ import java.util.concurrent.TimeUnit;
  * @param database follows the state machine, if the node has one
  */
 record LocalReplica(
-        StanchionStateMachine machine, RaftNode raft, RaftAdmin group, BatchingProposer log, ImportWait importWait, NodeDatabase database) {
+        StanchionStateMachine machine,
+        RaftNode raft,
+        RaftAdmin group,
+        BatchingProposer log,
+        ImportWait importWait,
+        NodeDatabase database) {
     private static final int SNAPSHOT_ENTRIES_MAX = 50_000;
     private static final long SNAPSHOT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 

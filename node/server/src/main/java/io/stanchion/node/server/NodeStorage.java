@@ -28,7 +28,8 @@ record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor s
     /**
      * @throws IOException if the directory belongs to another node or process, or needs another key; the directory is then left unchanged
      */
-    static NodeStorage open(NodeConfig config, NodeDatabase database, CloseStack closeStack) throws IOException, InterruptedException {
+    static NodeStorage open(NodeConfig config, NodeDatabase database, CloseStack closeStack)
+            throws IOException, InterruptedException {
         StreamingConfig streaming = config.streaming();
         if (!streaming.encryption().warning().isEmpty()) {
             log.warn("{}", streaming.encryption().warning());

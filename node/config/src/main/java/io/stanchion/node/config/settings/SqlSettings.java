@@ -18,7 +18,12 @@ public final class SqlSettings {
     private static final Setting<Secret> SOURCE = Setting.of(
             Section.SQL_OPTIONS, "source", ValueTypes.SECRET, Secret.NONE, "the database of store SQL", "sql_source");
     private static final Setting<String> MIRROR_DRIVER = Setting.of(
-            Section.SQL_MIRROR, "driver", ValueTypes.TEXT, "", "postgres or mysql, for the mirror", "sql_mirror_driver");
+            Section.SQL_MIRROR,
+            "driver",
+            ValueTypes.TEXT,
+            "",
+            "postgres or mysql, for the mirror",
+            "sql_mirror_driver");
     private static final Setting<Secret> MIRROR_SOURCE = Setting.of(
             Section.SQL_MIRROR,
             "source",
@@ -42,7 +47,9 @@ public final class SqlSettings {
             return;
         }
         if (!values.get(SOURCE).isEmpty()) {
-            errors.warn(values.locationOf(SOURCE), "no effect here: the store is not SQL; for a copy in a database, use sql_mirror");
+            errors.warn(
+                    values.locationOf(SOURCE),
+                    "no effect here: the store is not SQL; for a copy in a database, use sql_mirror");
         } else if (!values.get(DRIVER).isEmpty()) {
             errors.warn(values.locationOf(DRIVER), "no effect here: the store is not SQL");
         }

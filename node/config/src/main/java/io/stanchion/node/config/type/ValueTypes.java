@@ -185,7 +185,8 @@ public final class ValueTypes {
             return switch (type) {
                 case "FILE", "MEMORY", "SQL" -> type;
                 default ->
-                    throw new InvalidValueException(refusal + Secret.withoutLogin(text) + "; write FILE, MEMORY or SQL");
+                    throw new InvalidValueException(
+                            refusal + Secret.withoutLogin(text) + "; write FILE, MEMORY or SQL");
             };
         }
     }

@@ -26,7 +26,9 @@ class SqlSettingsTest {
         assertThat(config.store()).isEqualTo(NodeConfig.Store.SQL);
         assertThat(config.sql().hasDirectory()).isFalse();
         assertThat(config.report().warnings()).isEmpty();
-        assertThat(config.effective() + " " + config.sql()).contains("sql_options").doesNotContain("hidden");
+        assertThat(config.effective() + " " + config.sql())
+                .contains("sql_options")
+                .doesNotContain("hidden");
     }
 
     @Test

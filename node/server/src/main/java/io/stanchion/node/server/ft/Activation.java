@@ -88,9 +88,15 @@ public final class Activation {
      * @param databaseLock empty if the store is a directory
      * @throws IOException if the store is unusable, the route port is taken, or the external NATS server is unreachable
      */
-    public static Activation open(NodeConfig config, String serverId, Optional<StoreLock> databaseLock, NodeEvents events, CloseStack closeStack)
+    public static Activation open(
+            NodeConfig config,
+            String serverId,
+            Optional<StoreLock> databaseLock,
+            NodeEvents events,
+            CloseStack closeStack)
             throws IOException, InterruptedException {
-        StoreLock lock = closeStack.add("store lock", databaseLock.isPresent() ? databaseLock.get() : newLock(config, serverId));
+        StoreLock lock =
+                closeStack.add("store lock", databaseLock.isPresent() ? databaseLock.get() : newLock(config, serverId));
         FaultToleranceConfig group = config.faultTolerance();
         Member.Builder self = Member.newBuilder()
                 .setClusterId(config.streaming().clusterId())

@@ -47,7 +47,9 @@ public final class NodeDatabase {
         this.events = events;
         this.closeStack = closeStack;
         source = config.sql().isOn() ? sourceOf(config) : null;
-        store = source != null && config.store() == NodeConfig.Store.SQL ? SqlStore.open(config, source, events::onRestart) : null;
+        store = source != null && config.store() == NodeConfig.Store.SQL
+                ? SqlStore.open(config, source, events::onRestart)
+                : null;
     }
 
     /** @throws IOException if the source is malformed, or the database of a store cannot be used */
@@ -77,7 +79,9 @@ public final class NodeDatabase {
     public void acquire() throws IOException, InterruptedException {
         if (store != null && !config.faultTolerance().hasStandbys()) {
             closeStack.add("store lock", store).acquire();
-            closeStack.add("watch of the store lock", LockWatcher.start(store, lost -> fail("lost the store lock", lost.getMessage())));
+            closeStack.add(
+                    "watch of the store lock",
+                    LockWatcher.start(store, lost -> fail("lost the store lock", lost.getMessage())));
             store.prepareStore();
         }
     }

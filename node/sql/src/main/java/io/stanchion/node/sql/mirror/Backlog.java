@@ -51,7 +51,11 @@ final class Backlog {
     }
 
     boolean isEmpty() {
-        return !isComplete && channels.isEmpty() && deletedChannels.isEmpty() && clients.isEmpty() && deletedClients.isEmpty();
+        return !isComplete
+                && channels.isEmpty()
+                && deletedChannels.isEmpty()
+                && clients.isEmpty()
+                && deletedClients.isEmpty();
     }
 
     /** Copies the changed objects. Holds up apply. */
@@ -75,9 +79,11 @@ final class Backlog {
         if (channel.isDeleted()) {
             channels.remove(channel.id());
             deletedChannels.add(channel.id());
-        } else if (QualifiedName.of(channel.name()).account().equals(QualifiedName.HOME) && canStore.test(channel.name())) {
+        } else if (QualifiedName.of(channel.name()).account().equals(QualifiedName.HOME)
+                && canStore.test(channel.name())) {
             ChannelChange earlier = channels.get(channel.id());
-            channels.put(channel.id(), ChannelChange.of(channel, earlier == null ? new HashMap<>() : earlier.consumers()));
+            channels.put(
+                    channel.id(), ChannelChange.of(channel, earlier == null ? new HashMap<>() : earlier.consumers()));
         }
     }
 

@@ -117,14 +117,18 @@ final class BacklogWriter {
 
     private void deleteChannels(Backlog backlog) throws SQLException {
         if (backlog.isComplete) {
-            channels.keySet().stream().filter(id -> !backlog.channels.containsKey(id)).forEach(backlog.deletedChannels::add);
+            channels.keySet().stream()
+                    .filter(id -> !backlog.channels.containsKey(id))
+                    .forEach(backlog.deletedChannels::add);
         }
         for (long id : backlog.deletedChannels) {
             StoredChannel stored = channels.remove(id);
             if (stored != null) {
                 checksum -= stored.checksum();
                 connection.update("UPDATE Channels SET deleted = TRUE WHERE id = ?", stored.id);
-                connection.update("DELETE FROM SubsPending WHERE subid IN (SELECT subid FROM Subscriptions WHERE id = ?)", stored.id);
+                connection.update(
+                        "DELETE FROM SubsPending WHERE subid IN (SELECT subid FROM Subscriptions WHERE id = ?)",
+                        stored.id);
                 connection.update("DELETE FROM Subscriptions WHERE id = ?", stored.id);
                 tables.deleteChannel(stored.id);
                 deleted.add(stored);
@@ -196,8 +200,11 @@ final class BacklogWriter {
 
     private void rememberConsumer(StoredChannel stored, long consumerId, List<SubscriptionRow> members) {
         for (SubscriptionRow row : members) {
-            StoredChannel.Subscription member = new StoredChannel.Subscription(row.state().getId(), DatabaseContent.checksum(row));
-            stored.consumers.computeIfAbsent(consumerId, id -> new ArrayList<>(1)).add(member);
+            StoredChannel.Subscription member =
+                    new StoredChannel.Subscription(row.state().getId(), DatabaseContent.checksum(row));
+            stored.consumers
+                    .computeIfAbsent(consumerId, id -> new ArrayList<>(1))
+                    .add(member);
             addToChecksum(stored, member.checksum());
         }
     }

@@ -25,7 +25,13 @@ record ChannelChange(
 
     static ChannelChange of(Channel channel, Map<Long, List<SubscriptionRow>> consumers) {
         return new ChannelChange(
-                channel.id(), channel.name(), channel.first(), channel.last(), channel.bytes(), channel.ownLimits(), consumers);
+                channel.id(),
+                channel.name(),
+                channel.first(),
+                channel.last(),
+                channel.bytes(),
+                channel.ownLimits(),
+                consumers);
     }
 
     boolean isEmpty() {

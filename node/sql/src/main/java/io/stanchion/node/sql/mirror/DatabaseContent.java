@@ -31,7 +31,8 @@ public final class DatabaseContent {
         connection.forEach(CHANNELS, content::addChannel);
         connection.forEach(
                 "SELECT id, subid, lastsent, proto FROM Subscriptions WHERE NOT deleted",
-                row -> content.add(row.getInt(1), hash(row.getLong(2), row.getLong(3), Arrays.hashCode(row.getBytes(4)))));
+                row -> content.add(
+                        row.getInt(1), hash(row.getLong(2), row.getLong(3), Arrays.hashCode(row.getBytes(4)))));
         connection.forEach(
                 "SELECT s.id, p.subid, p.pending, p.acks FROM SubsPending p JOIN Subscriptions s ON s.subid = p.subid",
                 row -> content.add(row.getInt(1), pendingChecksum(row)));
@@ -41,7 +42,8 @@ public final class DatabaseContent {
     private void addChannel(ResultSet row) throws SQLException {
         boolean isEmpty = row.getLong(6) == 0;
         long last = isEmpty ? row.getLong(3) : row.getLong(6);
-        StoredChannel channel = new StoredChannel(row.getInt(1), row.getString(2), isEmpty ? last + 1 : row.getLong(5), last);
+        StoredChannel channel =
+                new StoredChannel(row.getInt(1), row.getString(2), isEmpty ? last + 1 : row.getLong(5), last);
         channel.scannedTimestampNanos = row.getLong(7);
         lastId = Math.max(lastId, channel.id);
         if (row.getBoolean(4)) {

@@ -100,7 +100,8 @@ final class MessageCopier {
         if (end > stored.first) {
             rows.flush();
             // With the lower bound, the database need not pass the index entries of rows that were deleted before.
-            connection.update("DELETE FROM Messages WHERE id = ? AND seq >= ? AND seq < ?", stored.id, stored.first, end);
+            connection.update(
+                    "DELETE FROM Messages WHERE id = ? AND seq >= ? AND seq < ?", stored.id, stored.first, end);
             deletionsLeft -= end - stored.first;
             stored.first = end;
             if (stored.isEmpty()) {

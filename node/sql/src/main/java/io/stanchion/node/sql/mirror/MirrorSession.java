@@ -29,7 +29,8 @@ final class MirrorSession {
     private boolean hasWarnedOfName;
 
     /** @throws MirrorConflictException if the database must not be written. Its data is unchanged then */
-    MirrorSession(MirrorTarget target, SqlConnection connection, WriterClaim claim, ChangeFeed feed, MessageReader messages)
+    MirrorSession(
+            MirrorTarget target, SqlConnection connection, WriterClaim claim, ChangeFeed feed, MessageReader messages)
             throws SQLException, InterruptedException {
         this.target = target;
         this.connection = connection;
@@ -69,7 +70,9 @@ final class MirrorSession {
         boolean canStore = target.isStore() || capacity.canStore(channel);
         if (!canStore && !hasWarnedOfName) {
             hasWarnedOfName = true;
-            log.warn("STREAM: sql: channels whose names {} cannot store are not mirrored; use the character set UTF-8", target.source());
+            log.warn(
+                    "STREAM: sql: channels whose names {} cannot store are not mirrored; use the character set UTF-8",
+                    target.source());
         }
         return canStore;
     }

@@ -40,7 +40,8 @@ public final class MirrorTables {
         String limits = "limits " + connection.source().dialect().bytesType();
         create(
                 "StanchionMirror",
-                "id INTEGER PRIMARY KEY, origin BIGINT, term BIGINT, writer BIGINT, logindex BIGINT, checksum BIGINT, " + limits);
+                "id INTEGER PRIMARY KEY, origin BIGINT, term BIGINT, writer BIGINT, logindex BIGINT, checksum BIGINT, "
+                        + limits);
         create("StanchionChannels", "id INTEGER PRIMARY KEY, channel BIGINT, " + limits);
     }
 
@@ -69,14 +70,17 @@ public final class MirrorTables {
         return connection
                 .list(
                         "SELECT origin, term, writer, logindex, checksum FROM StanchionMirror FOR UPDATE",
-                        row -> new State(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5)))
+                        row -> new State(
+                                row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5)))
                 .stream()
                 .findFirst();
     }
 
     /** Adds the row. Fails if another writer has added it meanwhile. */
     public void addState(State state) throws SQLException {
-        write("INSERT INTO StanchionMirror (id, origin, term, writer, logindex, checksum) VALUES (1, ?, ?, ?, ?, ?)", state);
+        write(
+                "INSERT INTO StanchionMirror (id, origin, term, writer, logindex, checksum) VALUES (1, ?, ?, ?, ?, ?)",
+                state);
     }
 
     /** Replaces the row that {@link #lockState} has returned. */
@@ -138,14 +142,17 @@ public final class MirrorTables {
     }
 
     void putPatternLimits(List<SetPatternLimitsProto> limits) throws SQLException {
-        MachineRecord record = MachineRecord.newBuilder().addAllPatternLimits(limits).build();
+        MachineRecord record =
+                MachineRecord.newBuilder().addAllPatternLimits(limits).build();
         connection.update("UPDATE StanchionMirror SET limits = ?", (Object) record.toByteArray());
     }
 
     /** The limits that administrators have set for patterns. */
     public List<SetPatternLimitsProto> patternLimits() throws SQLException {
         List<SetPatternLimitsProto> all = new ArrayList<>();
-        forEachLimits("StanchionMirror", bytes -> all.addAll(MachineRecord.parseFrom(bytes).getPatternLimitsList()));
+        forEachLimits(
+                "StanchionMirror",
+                bytes -> all.addAll(MachineRecord.parseFrom(bytes).getPatternLimitsList()));
         return all;
     }
 
@@ -166,7 +173,8 @@ public final class MirrorTables {
             try {
                 parser.parse(row.getBytes(1));
             } catch (InvalidProtocolBufferException e) {
-                throw new SQLException("column limits of table " + table + " is corrupt; set it to NULL, and set the limits again", e);
+                throw new SQLException(
+                        "column limits of table " + table + " is corrupt; set it to NULL, and set the limits again", e);
             }
         });
     }

@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param store null if the database is only a copy
  */
 public record MirrorTarget(
-        SqlSource source, PayloadEncryption encryption, String clusterId, String discoverPrefix, @Nullable Store store) {
+        SqlSource source,
+        PayloadEncryption encryption,
+        String clusterId,
+        String discoverPrefix,
+        @Nullable Store store) {
 
     /**
      * A database that is the store. It gets the open sessions too, and each change at once.

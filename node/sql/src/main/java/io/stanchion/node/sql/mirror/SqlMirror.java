@@ -160,7 +160,8 @@ public final class SqlMirror implements AutoCloseable {
         return health == Health.DOWN ? RETRY_MILLIS : 0;
     }
 
-    private void mirror(WriterClaim term, MirrorSession session, ChangeFeed feed) throws SQLException, InterruptedException {
+    private void mirror(WriterClaim term, MirrorSession session, ChangeFeed feed)
+            throws SQLException, InterruptedException {
         log.debug("claimed {} in term {}", target.source(), term.term());
         while (claim == term && !isClosed) {
             long begin = System.nanoTime();
@@ -189,7 +190,9 @@ public final class SqlMirror implements AutoCloseable {
 
     private void onConflict(WriterClaim term, String reason) {
         if (!target.isStore()) {
-            onOutage(term, reason + ", and is left unchanged; point sql_mirror at an empty database, or drop all its tables");
+            onOutage(
+                    term,
+                    reason + ", and is left unchanged; point sql_mirror at an empty database, or drop all its tables");
         }
         health = Health.DOWN;
         listener.onConflict(reason);
@@ -232,7 +235,11 @@ public final class SqlMirror implements AutoCloseable {
 
     private synchronized void awaitLastChanges() throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS_MAX);
-        while (!target.isStore() && isActive() && !isDown() && committedIndex < machine.appliedIndex() && end - System.nanoTime() > 0) {
+        while (!target.isStore()
+                && isActive()
+                && !isDown()
+                && committedIndex < machine.appliedIndex()
+                && end - System.nanoTime() > 0) {
             wait(BRIEF_MILLIS);
         }
     }

@@ -59,7 +59,8 @@ final class WriterClaim {
             check(found.get(), origin, content);
         }
         Map<Long, StoredChannel> channels = match(content, tables.channelIds(), state);
-        State claimed = new State(origin, term, ++writer, found.map(State::logIndex).orElse(-1L), content.checksum());
+        State claimed =
+                new State(origin, term, ++writer, found.map(State::logIndex).orElse(-1L), content.checksum());
         if (found.isPresent()) {
             tables.replaceState(claimed);
         } else {

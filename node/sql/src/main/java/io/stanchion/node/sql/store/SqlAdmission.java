@@ -32,15 +32,23 @@ public record SqlAdmission(DatabaseCapacity capacity, BooleanSupplier isDown) im
     public Refusal.Code refusalOf(CommandProto command) {
         return switch (command.getCommandCase()) {
             case OPEN_SESSION ->
-                capacity.canStore(command.getOpenSession().getHeartbeatInbox()) ? Refusal.Code.NONE : Refusal.Code.NOT_PERMITTED;
+                capacity.canStore(command.getOpenSession().getHeartbeatInbox())
+                        ? Refusal.Code.NONE
+                        : Refusal.Code.NOT_PERMITTED;
             case SUBSCRIBE -> refusalOf(command.getSubscribe().getChannel(), 0);
             case CREATE_CHANNEL -> refusalOf(command.getCreateChannel().getChannel(), 0);
-            case APPEND -> refusalOf(command.getAppend().getChannel(), command.getAppend().getRecords().size());
+            case APPEND ->
+                refusalOf(
+                        command.getAppend().getChannel(),
+                        command.getAppend().getRecords().size());
             case IMPORT_MESSAGES ->
-                refusalOf(command.getImportMessages().getChannel(), command.getImportMessages().getRecords().size());
+                refusalOf(
+                        command.getImportMessages().getChannel(),
+                        command.getImportMessages().getRecords().size());
             case DEAD_LETTERS ->
                 command.getDeadLetters().getLettersList().stream()
-                        .map(letter -> refusalOf(letter.getChannel(), letter.getRecord().size()))
+                        .map(letter -> refusalOf(
+                                letter.getChannel(), letter.getRecord().size()))
                         .filter(code -> code != Refusal.Code.NONE)
                         .findFirst()
                         .orElse(Refusal.Code.NONE);

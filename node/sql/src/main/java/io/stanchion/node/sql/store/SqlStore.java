@@ -113,7 +113,8 @@ public final class SqlStore implements StoreLock {
     public void acquire() throws IOException, InterruptedException {
         for (LockTable.Attempt attempt = attempt(); attempt != LockTable.Attempt.ACQUIRED; attempt = attempt()) {
             if (attempt == LockTable.Attempt.OWNER_ALIVE) {
-                throw failure(new SQLException(source + " is in use by another server; stop that one, or give both the same ft_group"));
+                throw failure(new SQLException(
+                        source + " is in use by another server; stop that one, or give both the same ft_group"));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -158,8 +159,8 @@ public final class SqlStore implements StoreLock {
             return CacheDirectory.open(root);
         } catch (IOException e) {
             throw new IOException(
-                    config.streaming().directoryLocation() + ": cannot use " + root + " as the cache: " + IoErrors.ofWriting(e)
-                            + "; choose another dir, or remove it",
+                    config.streaming().directoryLocation() + ": cannot use " + root + " as the cache: "
+                            + IoErrors.ofWriting(e) + "; choose another dir, or remove it",
                     e);
         }
     }
@@ -179,14 +180,17 @@ public final class SqlStore implements StoreLock {
             limits = limitsIn(tables);
         }
         warnOfSmallColumn(capacity);
-        if (found.isPresent() && found.get().checksum() == checksum && cache.isCacheOf(found.get().origin())) {
+        if (found.isPresent()
+                && found.get().checksum() == checksum
+                && cache.isCacheOf(found.get().origin())) {
             log.info("STREAM: sql: the cache in {} is up to date", cache.root());
             record(new State(origin, found.get().term(), 0, found.get().logIndex(), checksum), false);
             return new Prepared(cache, false, capacity);
         }
         log.info("STREAM: sql: loading {} into the cache in {}", source, cache.root());
         cache.clear();
-        new DirectoryLoader(config, cache.root()).load(source, config.streaming().encryption().passphrase(), limits);
+        new DirectoryLoader(config, cache.root())
+                .load(source, config.streaming().encryption().passphrase(), limits);
         record(new State(origin, 0, 0, -1, checksum), true);
         return new Prepared(cache, true, capacity);
     }
