@@ -118,10 +118,13 @@ final class MachineHeader extends StoredRow {
 
     @Override
     protected ByteString value() {
-        return record().setMemoryBytes(memoryBytes).build().toByteString();
+        return record().setMemoryBytes(memoryBytes)
+                .setOriginNanos(originNanos)
+                .build()
+                .toByteString();
     }
 
-    /** Without the charges, because replicas drain at different entries. */
+    /** Without the charges, because replicas drain at different entries; and without the origin, on which apply never depends. */
     @Override
     protected Changes.Row comparable(Changes.Row row) {
         return new Changes.Row(row.table(), row.key(), record().build().toByteString());
@@ -130,7 +133,6 @@ final class MachineHeader extends StoredRow {
     private MachineRecord.Builder record() {
         return MachineRecord.newBuilder()
                 .setClockNanos(clockNanos)
-                .setOriginNanos(originNanos)
                 .setNextChannel(nextChannel)
                 .setNextSubscription(nextSubscription)
                 .setNextSession(nextSession)

@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import static org.awaitility.Awaitility.await;
-
 import io.stanchion.node.cli.command.AdminCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -16,20 +14,16 @@ import picocli.CommandLine;
 record Shell(int status, String out, String err) {
     /** Runs {@code stanchion WORDS... --peer} with the peer port and the configuration of that node. */
     static Shell run(TestNode asked, String... words) {
-        return run(asked, Stream.concat(Stream.of(words), Stream.of("--peer", "127.0.0.1:" + asked.peerPort())));
-    }
-
-    /** The same for a single node, which has no peer port. Its admin port opens a moment after the node is ready. */
-    static Shell runOnSingle(TestNode asked, String... words) {
-        await().until(() -> run(asked, Stream.of("channels")).status() == 0);
-        return run(asked, Stream.of(words));
-    }
-
-    private static Shell run(TestNode asked, Stream<String> words) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        String[] all =
-                Stream.concat(words, Stream.of("-c", asked.file().toString())).toArray(String[]::new);
+        String[] all = Stream.concat(
+                        Stream.of(words),
+                        Stream.of(
+                                "--peer",
+                                "127.0.0.1:" + asked.peerPort(),
+                                "-c",
+                                asked.file().toString()))
+                .toArray(String[]::new);
         int status = new CommandLine(new AdminCommand())
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))

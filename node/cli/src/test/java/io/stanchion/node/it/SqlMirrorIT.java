@@ -11,6 +11,7 @@ import io.stanchion.node.sql.DatabaseServer;
 import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.testkit.Soak;
+import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -52,12 +53,10 @@ class SqlMirrorIT {
 
             publish(session, "orders", "c", "d", "e");
             await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("3c", "4d", "5e"));
-            assertThat(Shell.runOnSingle(node, "purge", "--yes", "orders", "--all").status())
-                    .isZero();
+            administer(node, "purge", "\"all\": true");
             await().until(() -> database.count("Messages") == 0 && database.count("Channels WHERE maxseq = 5") == 1);
 
-            assertThat(Shell.runOnSingle(node, "delete-channel", "--yes", "orders").status())
-                    .isZero();
+            administer(node, "delete-channel", "\"force\": true");
             publish(session, "orders", "new");
             await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1new"));
             await().until(() -> database.count("Channels") == 2);
@@ -131,6 +130,12 @@ class SqlMirrorIT {
                 assertThat(tables.messages("recreated")).containsExactly("1x", "2y", "3z");
             }
         }
+    }
+
+    /** Changes the channel "orders". */
+    static void administer(TestNode node, String command, String fields) {
+        HttpResponse<String> response = node.post("/api/" + command, "{\"channel\": \"orders\", " + fields + "}");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     static void publish(StreamingConnection session, String channel, String... texts) throws Exception {

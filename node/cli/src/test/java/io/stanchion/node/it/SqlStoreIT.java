@@ -41,7 +41,7 @@ class SqlStoreIT {
                     received,
                     new SubscriptionOptions.Builder().durableName("d").build());
             assertThat(tables.database().count("Subscriptions")).isOne();
-            assertThat(Shell.runOnSingle(node, "limit-channel", "--yes", "orders", "--max-msgs", "10").status()).isZero();
+            SqlMirrorIT.administer(node, "limit-channel", "\"max_msgs\": 10");
             publish(session, "orders", "a", "b", "c");
             assertThatThrownBy(() -> session.subscribe("no\0name", received)).hasMessageContaining("invalid subject");
 

@@ -74,7 +74,8 @@ final class LockTable {
         List<Row> rows = read(database, "");
         if (rows.isEmpty()) {
             database.update("INSERT INTO StoreLock (id, tick) VALUES ('', 0)");
-            return Attempt.WAITING;
+            database.commit();
+            return attempt(database);
         }
         boolean hasChanged = !seen.isEmpty() && !rows.equals(seen);
         if (!rows.equals(seen)) {
