@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.Appender;
@@ -40,6 +41,9 @@ public final class LogSetup {
     static final List<String> STREAMING_TRACE =
             List.of("io.stanchion.gateway.stan.logging.RequestTrace", "io.stanchion.node.delivery.DeliveryTrace");
 
+    /** Until a logger exists, the library holds its context only weakly. A garbage collection would discard the configuration. */
+    private static final AtomicReference<LoggerContext> CONTEXT = new AtomicReference<>();
+
     private LogSetup() {}
 
     /**
@@ -56,6 +60,7 @@ public final class LogSetup {
         }
         LogConfiguration wanted = new LogConfiguration(log);
         LoggerContext context = Configurator.initialize(LogSetup.class.getClassLoader(), wanted);
+        CONTEXT.set(context);
         if (context.getConfiguration() != wanted) { // the log of this process has had a configuration before
             context.reconfigure(wanted);
         }
