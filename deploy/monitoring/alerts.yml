@@ -78,6 +78,28 @@ groups:
             The leader has changed {{ $value | printf "%.0f" }} times within an hour.
             Run "stanchion cluster status" to see which nodes are slow, and look for "leader" in their logs.
 
+      - alert: StanchionNoActiveServer
+        expr: >-
+          count by (job) (nss_server_info{state="FT_STANDBY",role=""})
+          unless count by (job) (nss_server_info{state="FT_ACTIVE"})
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Only standbys of {{ $labels.job }} answer, so nothing is stored or delivered. A frozen server keeps the lock of the store.
+            Run "stanchion channels" on the machine of the last active server, and kill that server if it does not answer.
+
+      - alert: StanchionRivalServer
+        expr: stanchion_ft_rivals == 1
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Server {{ $labels.instance }} has found another active server of its group, so their stores differ.
+            Run "curl http://{{ $labels.instance }}/healthz" and read its log. Give all members the same store, and restart this server.
+
       - alert: StanchionPublishSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, le) (rate(stanchion_streaming_publish_seconds_bucket[5m]))) > 1
@@ -258,3 +280,23 @@ groups:
           summary: >-
             {{ $value }} {{ $labels.of }} have no metrics of their own, so no alert can notice their problems.
             Set metrics_max to a larger value, and restart the nodes. "stanchion durables" always shows all.
+
+      - alert: StanchionSqlDatabaseDown
+        expr: max by (job) (stanchion_sql_up) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ $labels.job }} cannot write its SQL database. With store: SQL, publishes are refused; a mirror falls behind.
+            The log of the leader has the reason: look for "STREAM: sql".
+
+      - alert: StanchionSqlMirrorLagging
+        expr: max by (job) (stanchion_sql_lag_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The SQL mirror of {{ $labels.job }} is {{ $value | humanizeDuration }} behind.
+            If stanchion_sql_up is 1, the database is slower than the publishers: give it faster disks, or move it closer to the nodes.

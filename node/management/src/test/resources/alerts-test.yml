@@ -3,6 +3,25 @@ rule_files: [../../../../../deploy/monitoring/alerts.yml]
 evaluation_interval: 30s
 
 tests:
+  - name: a mirror stays behind although its leader changes
+    interval: 30s
+    input_series:
+      - series: stanchion_sql_lag_seconds{job="stanchion",instance="a"}
+        values: 0+30x10 stale
+      - series: stanchion_sql_up{job="stanchion",instance="a"}
+        values: 0x10 stale
+      - series: stanchion_sql_lag_seconds{job="stanchion",instance="b"}
+        values: _x11 0+30x30
+      - series: stanchion_sql_up{job="stanchion",instance="b"}
+        values: _x11 0x30
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="StanchionSqlDatabaseDown",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: "{}", value: 1}]
+      - expr: count(ALERTS{alertname=~"StanchionSql.*",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: "{}", value: 2}]
+
   - name: a cluster whose nodes are all down has no leader
     interval: 30s
     input_series:
@@ -16,6 +35,20 @@ tests:
       - expr: count(ALERTS{alertname="StanchionNoLeader",alertstate="firing"})
         eval_time: 5m
       - expr: count(ALERTS{alertname="StanchionNoLeader",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: "{}", value: 1}]
+
+  - name: a fault-tolerance group needs an active server
+    interval: 30s
+    input_series:
+      - series: nss_server_info{job="stanchion",instance="a",state="FT_ACTIVE"}
+        values: 1x10 stale
+      - series: nss_server_info{job="stanchion",instance="b",state="FT_STANDBY"}
+        values: 1x60
+    promql_expr_test:
+      - expr: ALERTS{alertname="StanchionNoActiveServer"}
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="StanchionNoActiveServer",alertstate="firing"})
         eval_time: 10m
         exp_samples: [{labels: "{}", value: 1}]
 

@@ -18,6 +18,7 @@ final class MachineHeader extends StoredRow {
     static final ByteString KEY = ByteString.copyFromUtf8("machine");
 
     long clockNanos;
+    long originNanos;
     long nextChannel = 1;
     long nextSubscription = 1;
     long nextSession = 1;
@@ -54,6 +55,7 @@ final class MachineHeader extends StoredRow {
 
     void restore(MachineRecord stored) {
         clockNanos = stored.getClockNanos();
+        originNanos = stored.getOriginNanos();
         nextChannel = stored.getNextChannel();
         nextSubscription = stored.getNextSubscription();
         nextSession = stored.getNextSession();
@@ -116,10 +118,13 @@ final class MachineHeader extends StoredRow {
 
     @Override
     protected ByteString value() {
-        return record().setMemoryBytes(memoryBytes).build().toByteString();
+        return record().setMemoryBytes(memoryBytes)
+                .setOriginNanos(originNanos)
+                .build()
+                .toByteString();
     }
 
-    /** Without the charges, because replicas drain at different entries. */
+    /** Without the charges, because replicas drain at different entries; and without the origin, on which apply never depends. */
     @Override
     protected Changes.Row comparable(Changes.Row row) {
         return new Changes.Row(row.table(), row.key(), record().build().toByteString());

@@ -196,6 +196,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
      */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
+        setup.role().beforeWrite();
         if (transaction.getStateMachineContext() instanceof Proposal proposal) {
             clock.begin(appliedClockNanos());
             proposal.stamp(clock.now());
@@ -210,6 +211,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
             return CompletableFuture.completedFuture(Message.EMPTY);
         }
         try {
+            setup.role().beforeWrite();
             long begin = System.nanoTime();
             Replica.Applied applied = running().apply(entry, content(transaction));
             applyDurations.add(System.nanoTime() - begin);
@@ -422,6 +424,11 @@ public final class StanchionStateMachine extends BaseStateMachine {
     /** Reads this replica's messages, of whatever database it has at that time. */
     public MessageReader messages() {
         return new ReplicaMessages(() -> running().runs());
+    }
+
+    /** The changes of the database that is open now. A leader keeps its database for the whole term. */
+    public ChangeFeed feed() {
+        return running().feed();
     }
 
     /** The sequence of the first message of a channel that can be read here; {@link #lastMessage} + 1 if there is none. */

@@ -19,7 +19,9 @@ public record NodeConfig(
         LameDuck lameDuck,
         StreamingConfig streaming,
         ClusterConfig cluster,
+        FaultToleranceConfig faultTolerance,
         Store store,
+        SqlConfig sql,
         Report report) {
 
     public List<String> effective() {
@@ -30,7 +32,9 @@ public record NodeConfig(
     public enum Store {
         FILE,
         /** In a temporary directory that does not outlive the process. */
-        MEMORY
+        MEMORY,
+        /** In a database. The data directory is a cache. */
+        SQL
     }
 
     /**

@@ -19,7 +19,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -92,11 +94,14 @@ final class LocalNodes {
         }
 
         private static Path directoryOf(long pid, NodeContact contact, TrustedUsers trusted) throws IOException {
-            return contact.store() == NodeConfig.Store.MEMORY
-                    ? MemoryStore.of(pid)
+            return switch (contact.store()) {
+                case FILE -> contact.directory();
+                case SQL -> MemoryStore.of(pid).filter(trusted::owns).orElse(contact.directory());
+                case MEMORY ->
+                    MemoryStore.of(pid)
                             .filter(trusted::owns)
-                            .orElseThrow(() -> new NoSuchFileException("the memory store of " + pid))
-                    : contact.directory();
+                            .orElseThrow(() -> new NoSuchFileException("the memory store of " + pid));
+            };
         }
 
         /** Whether this is the node at that address, or another one of its cluster. */
@@ -131,11 +136,21 @@ final class LocalNodes {
     static Found findAny(@Nullable String configFile) throws IOException {
         long end = System.nanoTime() + START_NANOS_MAX;
         List<Running> running = awaitCandidates(configFile);
-        while (running.stream().anyMatch(Running::isStarting) && System.nanoTime() - end < 0) {
+        while (isAnyStarting(running) && System.nanoTime() - end < 0) {
             pause();
             running = candidates(configFile);
         }
         return chooseAny(running);
+    }
+
+    /** A standby does not count while another member of its group serves. */
+    private static boolean isAnyStarting(List<Running> running) {
+        return running.stream()
+                .filter(Running::isStarting)
+                .anyMatch(starting -> running.stream()
+                        .noneMatch(other -> other.address.port() > 0
+                                && other.contact.store() != NodeConfig.Store.MEMORY
+                                && other.contact.directory().equals(starting.contact.directory())));
     }
 
     private static List<Running> awaitCandidates(@Nullable String configFile) throws IOException {
@@ -275,14 +290,21 @@ final class LocalNodes {
     }
 
     static Found chooseAny(List<Running> running) throws IOException {
-        List<Running> askable =
-                running.stream().filter(each -> each.address.port() > 0).toList();
+        List<Running> askable = oneForEachPort(
+                running.stream().filter(each -> each.address.port() > 0).toList());
         if (askable.isEmpty() && !running.isEmpty()) {
             throw new IOException(
                     "the node on this machine cannot be asked: it is still starting (see /healthz), or this user must not read its"
                             + " data directory");
         }
         return askable.isEmpty() ? choose(askable) : only(askable);
+    }
+
+    /** The members of a fault-tolerance group share their directory, so they all lead to the port of the active server. */
+    private static List<Running> oneForEachPort(List<Running> running) {
+        Map<PeerAddress, Running> byAddress = new LinkedHashMap<>();
+        running.forEach(each -> byAddress.putIfAbsent(each.address, each));
+        return List.copyOf(byAddress.values());
     }
 
     /** The nodes of the only cluster that has nodes on this machine. */

@@ -14,17 +14,16 @@ import java.util.List;
 public final class ServerModes {
     static final String FILE = "FILE";
     public static final String MEMORY = "MEMORY";
+    static final String SQL = "SQL";
 
     public static final Setting<ConfigValue> NATS_CLUSTER =
             Setting.of(Section.TOP, "cluster", ValueTypes.ANYTHING, null, "");
     public static final Setting<ConfigValue> ROUTES = flag("routes");
     public static final Setting<ConfigValue> NATS_CLUSTER_LISTEN = flag("cluster cluster_listen");
-    public static final Setting<String> FT_GROUP =
-            Setting.of(Section.STREAMING, "ft_group ft_group_name", ValueTypes.TEXT, "", "", "ft_group");
     public static final Setting<Boolean> PARTITIONING =
             Setting.of(Section.STREAMING, "partitioning", ValueTypes.BOOL, false, "");
 
-    /** The Raft log size for a memory store, where the log competes with the messages for memory. */
+    /** The Raft log size for a memory store, where the log competes with the messages for memory, and for the cache of a database. */
     private static final long MEMORY_LOG_BYTES = 64L << 20;
 
     private final SettingValues values;
@@ -48,8 +47,7 @@ public final class ServerModes {
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
     public static boolean mayRefuse(Setting<?> setting) {
-        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, FT_GROUP, PARTITIONING)
-                .contains(setting);
+        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, PARTITIONING).contains(setting);
     }
 
     /** Sets the defaults that depend on the name of this program or on other values. */
@@ -84,22 +82,14 @@ public final class ServerModes {
 
     public void check() {
         values.check(this::checkStore);
+        values.check(() -> SqlSettings.check(values, errors));
         values.check(() -> checkRoutes(NATS_CLUSTER, "cluster: ", "routes"));
         values.check(() -> checkRoutes(ROUTES, ""));
         values.check(() -> checkListener(NATS_CLUSTER, "cluster: "));
         values.check(() -> checkListener(ROUTES, ""));
         values.check(() -> checkListener(NATS_CLUSTER_LISTEN, ""));
-        values.check(this::checkFaultTolerance);
+        values.check(() -> FaultToleranceSettings.check(values, errors));
         values.check(this::checkPartitioning);
-    }
-
-    private void checkFaultTolerance() {
-        if (!values.get(FT_GROUP).isEmpty()) {
-            errors.add(
-                    values.locationOf(FT_GROUP),
-                    (isFile() ? "" : "ft: only FILE or SQL stores supported in FT mode; ")
-                            + "fault-tolerance groups are not supported; run three nodes with streaming.cluster.peers instead");
-        }
     }
 
     private void checkPartitioning() {
@@ -122,7 +112,7 @@ public final class ServerModes {
 
     private void checkStore() {
         SourceLocation location = values.locationOf(Settings.STORE);
-        if (isClustered() && !isFile()) {
+        if (isClustered() && values.get(Settings.STORE).equals(MEMORY)) {
             errors.add(
                     location,
                     "stan: clustering mode not supported with MEMORY store type; set store to FILE, and a dir");
@@ -136,7 +126,10 @@ public final class ServerModes {
     /** Cluster nodes are connected anyway. A standalone server with routes would be cut off from the servers that they lead to. */
     private void checkRoutes(Setting<ConfigValue> setting, String key, String... links) {
         ConfigValue value = values.find(setting);
-        if (value != null && FeaturePredicate.asksFor(value, links) && !isClustered()) {
+        if (value != null
+                && FeaturePredicate.asksFor(value, links)
+                && !isClustered()
+                && !FaultToleranceSettings.hasStandbys(values)) {
             errors.add(
                     values.locationOf(setting),
                     key + "routes to other NATS servers are not supported; remove them, list all nodes in"
@@ -147,13 +140,15 @@ public final class ServerModes {
     /** Sample configurations and images set a route port even if there are no other servers. */
     private void checkListener(Setting<ConfigValue> setting, String key) {
         ConfigValue value = values.find(setting);
-        if (value != null && !FeaturePredicate.isOff(value)) {
+        if (value != null && !FeaturePredicate.isOff(value) && !FaultToleranceSettings.usesRoutes(values)) {
             errors.warn(
                     values.locationOf(setting),
                     key
                             + (isClustered()
                                     ? "no effect here: the nodes in streaming.cluster.peers are linked automatically"
-                                    : "no effect here: this is a single server, which does not listen for routes"));
+                                    : FaultToleranceSettings.hasStandbys(values)
+                                            ? "no effect here: the members of the group probe each other through nats_server_url"
+                                            : "no effect here: this is a single server, which does not listen for routes"));
         }
     }
 }

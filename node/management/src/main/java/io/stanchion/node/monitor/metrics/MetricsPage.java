@@ -4,10 +4,12 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.monitor.page.Page;
 import io.stanchion.node.monitor.page.ProcessStats;
+import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.MachineTotals;
 import java.io.ByteArrayOutputStream;
@@ -29,6 +31,18 @@ public final class MetricsPage {
     public MetricsPage(NodeInfo nodeInfo, NodeView node) {
         this.nodeInfo = nodeInfo;
         this.node = node;
+        FaultToleranceStatus.State state = node.faultTolerance().state();
+        if (state != FaultToleranceStatus.State.STANDBY || nodeInfo.isClustered()) {
+            replica(node); // the zeros of a standby without a replica would set off alerts
+            gateway(node);
+            streaming(node);
+        }
+        faultTolerance(state);
+        process();
+        registry.register(new LabelledCollector(nodeInfo, node));
+    }
+
+    private void replica(NodeView node) {
         gauge(
                 "stanchion_ready",
                 "1 if this node is fit to serve",
@@ -64,10 +78,8 @@ public final class MetricsPage {
                 "Other members of the cluster",
                 () -> node.peers().size());
         gauge("stanchion_peers_connected", "Of these, the nodes connected in both directions", node::connectedPeers);
-        gateway(node);
-        streaming(node);
-        process();
-        registry.register(new LabelledCollector(nodeInfo, node));
+        sql("stanchion_sql_up", "1 if this leader can write its SQL database", sql -> sql.isUp() ? 1 : 0);
+        sql("stanchion_sql_lag_seconds", "For how long that database has been behind", SqlStatus::lagSeconds);
     }
 
     private void process() {
@@ -101,6 +113,19 @@ public final class MetricsPage {
                 "stanchion_digest_equal_age_seconds",
                 "Time since then, -1 if there was no comparison yet",
                 () -> node.comparison().equalAgeSeconds());
+    }
+
+    private void faultTolerance(FaultToleranceStatus.State state) {
+        if (state != FaultToleranceStatus.State.OFF) {
+            gauge(
+                    "stanchion_ft_active",
+                    "1 on the active server of a fault-tolerance group, 0 on a standby",
+                    () -> node.faultTolerance().isActive() ? 1 : 0);
+        }
+        gauge(
+                "stanchion_ft_rivals",
+                "1 if another server of the fault-tolerance group is active on another store",
+                () -> node.faultTolerance().hasRival() ? 1 : 0);
     }
 
     private void gateway(NodeView node) {
@@ -216,6 +241,15 @@ public final class MetricsPage {
                         callback.call(value.applyAsDouble(node.replica().totals()));
                     }
                 })
+                .register(registry);
+    }
+
+    /** Has a value only on a leader with a database. */
+    private void sql(String name, String help, ToDoubleFunction<SqlStatus> value) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .callback(callback -> node.sql().ifPresent(sql -> callback.call(value.applyAsDouble(sql))))
                 .register(registry);
     }
 

@@ -1,8 +1,9 @@
-package io.stanchion.node.cli.importer;
+package io.stanchion.node.oldstore;
 
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.pending.Span;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,6 +33,18 @@ public final class UnacknowledgedMessages {
         others.sequences.ranges().forEach(range -> add(range.first(), range.last()));
     }
 
+    public void addAll(SequenceRanges others) {
+        for (int i = 0; i < others.ranges(); i++) {
+            add(others.first(i), others.last(i));
+        }
+    }
+
+    public void addAll(Span others) {
+        for (long first = others.first(); first <= others.last(); first = others.ceiling(others.lastOfRun(first) + 1)) {
+            add(first, others.lastOfRun(first));
+        }
+    }
+
     private void add(long first, long last) {
         sequences.remove(first, last);
         sequences.add(new Range(first, last, 0, 0, 0));
@@ -43,6 +56,10 @@ public final class UnacknowledgedMessages {
 
     public void remove(long sequence) {
         sequences.remove(sequence, sequence);
+    }
+
+    public void removeAll(UnacknowledgedMessages others) {
+        others.sequences.ranges().forEach(range -> sequences.remove(range.first(), range.last()));
     }
 
     public SequenceRanges upTo(long lastSent) {
