@@ -59,6 +59,19 @@ public final class Records {
         return end;
     }
 
+    /** A run of this one record. A long record is not copied. */
+    public static ByteString of(ByteString record) {
+        byte[] length = new byte[Varints.size(record.size())];
+        Varints.write(record.size(), length, 0);
+        return ByteString.copyFrom(length).concat(record);
+    }
+
+    /** The first record of a run, without its length; empty if there is none. */
+    public static ByteString first(ByteString bytes) {
+        Records records = new Records(bytes);
+        return records.next() ? bytes.substring(records.start, records.end) : ByteString.EMPTY;
+    }
+
     /** Returns the number of records in these bytes; -1 if they are corrupt. */
     public static int count(ByteString bytes) {
         Records records = new Records(bytes);

@@ -150,7 +150,7 @@ final class ClientOperations implements NatsSink {
         SubjectMatch match = loopContext
                 .matchCache()
                 .find(authorizer.router(), frame.line(), frame.subjectStart(), frame.subjectLength());
-        if (mustWaitForService(match, frame.contentLength())) {
+        if (mustWaitForService(match, frame)) {
             parser.postponePublish();
             readThrottle.waitForService();
             return;
@@ -173,14 +173,18 @@ final class ClientOperations implements NatsSink {
             expectAnswer(match, reply);
         }
         publish(new Message(subject, reply, frame.headerBytes(), frame.content(), null, self), match);
+        if (frame.isLarge() && !match.reachesService()) {
+            connection.largeInput().pauseUntilDelivered();
+        }
     }
 
-    /** Acks never wait, because they do not go through the log. */
-    private boolean mustWaitForService(SubjectMatch match, int payloadBytes) {
+    /** Acks never wait, because they do not go through the log. A large message has waited for its memory already. */
+    private boolean mustWaitForService(SubjectMatch match, PublishFrame frame) {
         return match.reachesService()
                 && gateway.isSaturated()
                 && !authorizer.router().streaming().isAck(match.subject())
-                && !readThrottle.tryCharge(payloadBytes);
+                && !frame.isLarge()
+                && !readThrottle.tryCharge(frame.contentLength());
     }
 
     private boolean isRefused(SubjectMatch match, @Nullable Subject reply) {

@@ -62,6 +62,7 @@ public final class Connection {
     private final NatsSink beforeLogin;
     private final ProtocolTrace trace;
     private final ReadThrottle readThrottle;
+    private final LargeInput largeInput;
     private final AtomicBoolean dropped = new AtomicBoolean();
 
     /** Size of the buffers that hold an incomplete operation, WebSocket frame or TLS record. */
@@ -101,6 +102,8 @@ public final class Connection {
         this.authorizer = new ClientAuthorizer(gateway.accounts().global(), gateway::nanoTime);
         this.subscriptions = new SubscriptionTable(name, gateway, writer, stats, authorizer);
         this.readThrottle = new ReadThrottle(this, socket, loopContext, gateway);
+        this.largeInput = new LargeInput(this, gateway, loopContext);
+        parser.collectWith(largeInput);
         this.pings = new PingTimer(
                 gateway, port, writer, readThrottle, () -> fail("Stale Connection", CloseReason.STALE_CONNECTION));
         this.lingeringClose = new LingeringClose(socket);
@@ -119,6 +122,10 @@ public final class Connection {
 
     ClientPort port() {
         return port;
+    }
+
+    LargeInput largeInput() {
+        return largeInput;
     }
 
     ConnectionUpdater updater() {
@@ -147,7 +154,7 @@ public final class Connection {
 
     /** Any thread: the approximate size of this connection's network buffers. */
     long heldBytes() {
-        return outbound.pendingBytes() + incompleteBytes.get();
+        return outbound.bufferBytes() + incompleteBytes.get();
     }
 
     /** Any thread: aborts the connection, because the node is short of buffer memory. */
@@ -240,7 +247,7 @@ public final class Connection {
         readThrottle.pauseBriefly();
     }
 
-    /** Stops reading until {@link #resume}, while the login is checked or the first publish waits. */
+    /** Stops reading until {@link #resume}, while the login is checked, or the first publish or a large message waits. */
     void pause() {
         if (!paused) {
             paused = true;
@@ -429,6 +436,7 @@ public final class Connection {
         closed = true;
         log.debug("{} - Client connection closed: {}", name, reason.text());
         parser.stop();
+        largeInput.close();
         readThrottle.stopWaitingForService();
         pings.stop();
         login.stop();

@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.MatchCache;
 import io.stanchion.gateway.wire.MessageLine;
 import java.util.ArrayDeque;
@@ -161,7 +162,10 @@ final class EventLoopContext {
     private void enqueue(ClientSubscription subscription, Message message) {
         Subject reply = message.reply();
         int subjectBytes = message.subject().length() + (reply == null ? 0 : reply.length());
-        int budgetBytes = subjectBytes + message.content().readableBytes() + OutboundBuffer.OVERHEAD_BYTES;
+        int contentBytes = ChunkedBuffer.isChunked(message.content())
+                ? 0
+                : message.content().readableBytes();
+        int budgetBytes = subjectBytes + contentBytes + OutboundBuffer.OVERHEAD_BYTES;
         if (!subscription.outbound().tryReserve(budgetBytes)) {
             return; // the receiver is too slow and is being closed
         }

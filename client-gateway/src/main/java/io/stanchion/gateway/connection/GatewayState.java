@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.security.AuthExecutor;
 import io.stanchion.gateway.security.ClientErrorLog;
 import io.stanchion.gateway.security.FailedLoginLog;
@@ -43,6 +44,7 @@ public final class GatewayState {
     private final ConnectionSlots slots;
     private final ClientMemory clientMemory;
     private final ClientMemory connectionMemory = ClientMemory.forConnectionsOnly();
+    private final LargeMessageMemory largeMessages = new LargeMessageMemory();
     private final ClientErrorLog clientErrors = new ClientErrorLog(log::error);
     private final FailedLoginLog failedLogins = new FailedLoginLog(log::error);
     private final AuthExecutor authExecutor = AuthExecutor.start("nats-login");
@@ -152,6 +154,11 @@ public final class GatewayState {
     /** Connections are charged here first, and to {@link #clientMemory} when their share of this is used up. */
     ClientMemory connectionMemory() {
         return connectionMemory;
+    }
+
+    /** For the large messages that clients send. */
+    LargeMessageMemory largeMessages() {
+        return largeMessages;
     }
 
     public ClientErrorLog clientErrors() {

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFuture;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.wire.MessageLine;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Protocol lines and short payloads are copied into chunks; long payloads are queued without a copy. Netty gets one batch at a time. So
  * while a client does not read, its messages accumulate here in a few full chunks, and not in Netty in thousands of small buffers.
+ *
+ * <p>A large message does not count against the limit of pending bytes, because it has reserved its memory. Others may wait for that memory, so the
+ * client must read the message within {@link ConnectionLimits#transferMillis}.
  */
 final class OutboundBuffer {
     private static final Logger log = LoggerFactory.getLogger(OutboundBuffer.class);
@@ -34,6 +38,9 @@ final class OutboundBuffer {
     private static final int SHARED_MIN_BYTES = 16 << 10;
 
     private static final int BATCH_MAX_BYTES = 1 << 20;
+
+    /** A large message is copied to network buffers in pieces of this size, one for each batch. */
+    private static final int PIECE_BYTES = 128 << 10;
     /** With this many bytes queued, writing starts before the end of the event loop iteration. */
     private static final int EAGER_FLUSH_BYTES = 256 << 10;
 
@@ -43,6 +50,7 @@ final class OutboundBuffer {
     private final Channel socket;
     private final EventLoopContext loopContext;
     private final Consumer<CloseReason> drop;
+    private final ConnectionLimits limits;
     private final long pendingMaxBytes;
     private final long writeDeadlineMillis;
     private final ArrayDeque<ByteBuf> chunks = new ArrayDeque<>();
@@ -50,6 +58,15 @@ final class OutboundBuffer {
     private final AtomicLong pendingBytes = new AtomicLong();
     /** Reserved by other threads and not yet appended. */
     private final AtomicLong reservedBytes = new AtomicLong();
+
+    /** The content of large messages that is not in a batch yet. Not part of {@link #pendingBytes}. */
+    private final AtomicLong largeBytes = new AtomicLong();
+
+    /** All content of large messages that was put into batches so far. */
+    private long takenLargeBytes;
+
+    /** The part of {@link #batchBytes} that is from a large message. */
+    private int pieceBytes;
 
     private @Nullable ByteBuf tail;
     private int nextChunkBytes = CHUNK_MIN_BYTES;
@@ -66,12 +83,18 @@ final class OutboundBuffer {
         this.socket = socket;
         this.loopContext = loopContext;
         this.drop = drop;
+        this.limits = limits;
         this.pendingMaxBytes = limits.pendingMaxBytes();
         this.writeDeadlineMillis = limits.writeDeadlineMillis();
     }
 
     /** Any thread. */
     long pendingBytes() {
+        return bufferBytes() + largeBytes.getOpaque();
+    }
+
+    /** Any thread: the pending bytes without those of large messages, which are not in network buffers. */
+    long bufferBytes() {
         return pendingBytes.getOpaque() + reservedBytes.get();
     }
 
@@ -110,7 +133,8 @@ final class OutboundBuffer {
     void append(Message message, MessageLine line, boolean withHeaders, byte[] sid) {
         int lineBytes = line.length(withHeaders, sid.length);
         int contentBytes = message.content().readableBytes() - (withHeaders ? 0 : message.headerBytes());
-        int total = lineBytes + contentBytes + 2;
+        boolean isLarge = contentBytes >= SHARED_MIN_BYTES && ChunkedBuffer.isChunked(message.content());
+        int total = lineBytes + (isLarge ? 0 : contentBytes) + 2;
         if (!checkPendingLimit(total)) {
             return;
         }
@@ -124,7 +148,20 @@ final class OutboundBuffer {
             chunks.add(content.retainedSlice(end - contentBytes, contentBytes));
             writableChunk(2).writeByte('\r').writeByte('\n');
         }
+        if (isLarge) {
+            watchLarge(largeBytes.addAndGet(contentBytes));
+        }
         afterAppend(total);
+    }
+
+    private void watchLarge(long queuedBytes) {
+        long end = takenLargeBytes + queuedBytes;
+        Runnable check = () -> {
+            if (takenLargeBytes < end && !disposed) {
+                drop.accept(CloseReason.SLOW_CONSUMER_WRITE_DEADLINE);
+            }
+        };
+        var unused = loopContext.loop().schedule(check, limits.transferMillis(queuedBytes), TimeUnit.MILLISECONDS);
     }
 
     void flush() {
@@ -225,12 +262,12 @@ final class OutboundBuffer {
             finishChunk();
         }
         long bytes = 0;
-        for (ByteBuf chunk = chunks.poll(); chunk != null; chunk = chunks.poll()) {
+        for (ByteBuf chunk = nextChunk(); chunk != null; chunk = nextChunk()) {
             bytes += chunk.readableBytes();
-            if (bytes >= BATCH_MAX_BYTES || (chunks.isEmpty() && !finishedMoreChunks())) {
+            if (bytes >= BATCH_MAX_BYTES || pieceBytes > 0 || (chunks.isEmpty() && !finishedMoreChunks())) {
                 batchBytes = bytes;
                 batchNumber++;
-                socket.write(chunk).addListener(future -> onBatchWritten((ChannelFuture) future));
+                socket.write(chunk).addListener(future -> onWritten((ChannelFuture) future));
                 break;
             }
             var unused = socket.write(chunk, socket.voidPromise());
@@ -238,13 +275,39 @@ final class OutboundBuffer {
         socket.flush();
     }
 
+    private @Nullable ByteBuf nextChunk() {
+        ByteBuf next = chunks.peek();
+        if (next == null || !ChunkedBuffer.isChunked(next)) {
+            return chunks.poll();
+        }
+        int count = Math.min(PIECE_BYTES, next.readableBytes());
+        ByteBuf piece = socket.alloc().directBuffer(count).writeBytes(next, count);
+        pieceBytes = count;
+        takenLargeBytes += count;
+        largeBytes.addAndGet(-count);
+        if (!next.isReadable()) {
+            chunks.remove().release();
+        }
+        return piece;
+    }
+
     private boolean finishedMoreChunks() {
         finishChunk();
         return !chunks.isEmpty();
     }
 
+    /** Between the pieces of a large message, the event loop serves its other sockets. */
+    private void onWritten(ChannelFuture future) {
+        if (pieceBytes > 0 && future.isSuccess()) {
+            var unused = loopContext.loop().schedule(() -> onBatchWritten(future), 0, TimeUnit.NANOSECONDS);
+        } else {
+            onBatchWritten(future);
+        }
+    }
+
     private void onBatchWritten(ChannelFuture future) {
-        pendingBytes.setOpaque(pendingBytes.getPlain() - batchBytes);
+        pendingBytes.setOpaque(pendingBytes.getPlain() - (batchBytes - pieceBytes));
+        pieceBytes = 0;
         batchBytes = 0;
         if (!future.isSuccess()) {
             log.debug("cannot write to {}: {}", socket.remoteAddress(), String.valueOf(future.cause()));

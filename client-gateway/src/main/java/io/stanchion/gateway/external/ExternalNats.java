@@ -17,10 +17,14 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.proto.Recipient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -42,6 +46,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     private static final long OUTGOING_DELIVERY_BYTES_MAX = 8L << 20;
     private static final long WAITING_MESSAGES_MAX = 1L << 19;
     private static final long WAITING_BYTES_MAX = 256L << 20;
+    private static final ClientMemory.Owner ALL_CLIENTS = ClientMemory.Owner.of("", "", 0);
     private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(2);
 
     /**
@@ -63,6 +68,8 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
 
     /** Separate from requests, which may have to wait for the log: heartbeat replies must not wait. */
     private final Dispatcher replies;
+
+    private final LargeMessageMemory largeRequests = new LargeMessageMemory();
 
     private ExternalNats(Connection connection, ConnectionEvents events) {
         this.connection = connection;
@@ -151,9 +158,31 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
             throw new IllegalArgumentException("not a pattern: " + pattern);
         }
         Dispatcher dispatcher = scope == Scope.SERVICE ? requests : replies;
-        Subscribed subscribed = new Subscribed(dispatcher, subscriber);
+        Subscribed subscribed =
+                new Subscribed(dispatcher, scope == Scope.SERVICE ? request -> serve(request, subscriber) : subscriber);
         subscribed.begin(pattern.toString(), queueGroup);
         return subscribed;
+    }
+
+    /** A large request blocks the following ones until there is memory for it, because the service keeps it until it is in the log. */
+    private boolean serve(Message request, Subscriber service) {
+        int bytes = request.content().readableBytes();
+        if (bytes <= ChunkedBuffer.SMALL_BYTES_MAX) {
+            return service.deliver(request);
+        }
+        CountDownLatch granted = new CountDownLatch(1);
+        ChunkedBuffer content = new ChunkedBuffer(
+                largeRequests.reserve(ALL_CLIENTS, bytes, reservation -> granted.countDown())::release);
+        try {
+            granted.await();
+            content.addComponent(true, request.content());
+            return service.deliver(new Message(request.subject(), request.reply(), request.headerBytes(), content));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the connection is closed
+            return false;
+        } finally {
+            content.release();
+        }
     }
 
     /** Blocks briefly if the outgoing queue is full; a message that still does not fit is lost. */

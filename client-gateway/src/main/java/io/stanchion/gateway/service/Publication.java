@@ -1,8 +1,10 @@
 package io.stanchion.gateway.service;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.Refusal;
+import org.jspecify.annotations.Nullable;
 
 /** One message on its way into the log. All names contain the account, see {@link QualifiedName}. */
 public interface Publication {
@@ -29,6 +31,14 @@ public interface Publication {
      * there is a connection ID.
      */
     int instance();
+
+    /**
+     * The data of a large message, which is not part of its record; null for an ordinary message. It can be read until the record is written or the
+     * message is refused.
+     */
+    default @Nullable ByteBuf largeData() {
+        return null;
+    }
 
     /** Length of {@link #writeRecord}'s output. */
     int recordBytes();

@@ -18,6 +18,9 @@ public final class WireReader {
     private static final int FIXED32 = 5;
     private static final int VARINT_BITS_MAX = 70;
 
+    /** Enough for a publish whose data and reply subject are not large. */
+    public static final int BYTES_MAX = 3 << 20;
+
     private final byte[] in;
     private int position;
     private int field;
@@ -31,11 +34,19 @@ public final class WireReader {
         this.in = in;
     }
 
-    /** Copies the payload, so the reader stays valid after the message is released. */
+    /** Copies the payload, so the reader stays valid after the message is released. More than {@link #BYTES_MAX} are garbage. */
     public static WireReader of(Message message) {
         ByteBuf content = message.content();
-        byte[] payload = new byte[content.readableBytes() - message.headerBytes()];
+        int bytes = content.readableBytes() - message.headerBytes();
+        byte[] payload = new byte[bytes > BYTES_MAX ? 0 : bytes];
         content.getBytes(content.readerIndex() + message.headerBytes(), payload);
+        WireReader reader = new WireReader(payload);
+        reader.garbage = bytes > BYTES_MAX;
+        return reader;
+    }
+
+    /** Reads these bytes in place. */
+    public static WireReader of(byte[] payload) {
         return new WireReader(payload);
     }
 

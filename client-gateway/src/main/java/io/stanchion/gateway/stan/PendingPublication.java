@@ -1,6 +1,7 @@
 package io.stanchion.gateway.stan;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.Publication;
@@ -48,6 +49,8 @@ final class PendingPublication implements Publication {
     /** Holds the reply subject and the data. Empty once the record is written, because the publication then still waits for its ack. */
     private byte[] content;
 
+    private @Nullable ByteBuf largeData;
+
     PendingPublication(
             Replies replies,
             StanCounters counters,
@@ -84,6 +87,24 @@ final class PendingPublication implements Publication {
         System.arraycopy(payload, fields.replyStart, content, 0, fields.replyLength);
         System.arraycopy(payload, fields.dataStart, content, fields.replyLength, fields.dataLength);
         return content;
+    }
+
+    /** Makes this a large message. Takes over the reference to the buffer. */
+    void attach(ByteBuf data) {
+        largeData = data;
+    }
+
+    @Override
+    public @Nullable ByteBuf largeData() {
+        return largeData;
+    }
+
+    private void releaseContent() {
+        content = NOTHING;
+        if (largeData != null) {
+            largeData.release();
+            largeData = null;
+        }
     }
 
     @Override
@@ -141,7 +162,7 @@ final class PendingPublication implements Publication {
     public void writeRecord(byte[] target, int offset) {
         int data = writeField(REPLY_TAG, replyStart, replyLength, target, offset);
         writeField(DATA_TAG, dataStart, dataLength, target, data);
-        content = NOTHING;
+        releaseContent();
     }
 
     private int writeField(byte tag, int start, int length, byte[] target, int offset) {
@@ -166,6 +187,7 @@ final class PendingPublication implements Publication {
 
     @Override
     public void onRefused(Refusal reason) {
+        releaseContent();
         String error = StanErrors.of(reason);
         refusals.publish(client.name(), PubAcks.guid(ack), channel.name(), error);
         if (ackTo != null) {

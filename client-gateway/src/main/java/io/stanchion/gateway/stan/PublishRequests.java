@@ -1,24 +1,29 @@
 package io.stanchion.gateway.stan;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.service.BytesCache;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.service.Replies;
 import io.stanchion.gateway.service.WireReader;
 import io.stanchion.gateway.stan.codec.DeliverySize;
+import io.stanchion.gateway.stan.codec.LargePubMsg;
 import io.stanchion.gateway.stan.codec.PubAcks;
 import io.stanchion.gateway.stan.logging.RefusalLog;
 import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.stan.PubMsg;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles publishes, of which there may be a hundred thousand a second. A PubMsg is copied once from the network buffer, and read in place.
@@ -59,36 +64,54 @@ final class PublishRequests implements Subscriber {
 
     @Override
     public boolean deliver(Message message) {
+        if (message.content().readableBytes() <= LargeRecord.INLINE_BYTES_MAX) {
+            read(message, WireReader.of(message), null, false);
+        } else {
+            LargePubMsg large = LargePubMsg.of(message);
+            read(message, WireReader.of(large.fields()), large.data(), large.isTooLarge());
+        }
+        return true;
+    }
+
+    /** @param largeData the data if it is large; the reader has the other fields then */
+    private void read(Message message, WireReader in, @Nullable ByteBuf largeData, boolean isTooLarge) {
         PubFields fields = new PubFields();
-        WireReader in = WireReader.of(message);
         byte[] payload = in.payload();
         while (in.next()) {
             fields.read(in);
         }
-        if (in.isGarbage()) {
-            refuse(message, payload, fields, StanErrors.INVALID_PUBLISH);
-            return true;
+        if (isTooLarge || in.isGarbage() || (largeData != null && fields.dataLength > 0)) {
+            refuse(message, payload, fields, isTooLarge ? StanErrors.TOO_LARGE : StanErrors.INVALID_PUBLISH);
+            return;
         }
-        counters.onPublish(payload.length);
+        int largeBytes = largeData == null ? 0 : largeData.readableBytes();
+        counters.onPublish(payload.length + largeBytes);
         if (fields.guidLength == 0 || fields.longestName() > ChannelNames.LENGTH_MAX) {
             refuse(message, payload, fields, StanErrors.INVALID_PUBLISH);
-            return true;
+            return;
         }
         Channel channel = channels.find(payload, fields.channelStart, fields.channelLength);
         if (!channel.isValid()) {
             refuse(message, payload, fields, StanErrors.INVALID_PUBLISH);
         } else if (!authorizer.mayPublish(StanAuthorizer.of(message), channel.name())) {
             refuse(message, payload, fields, StanErrors.NOT_PERMITTED);
-        } else if (DeliverySize.max(fields.replyLength, fields.dataLength, fields.channelLength)
-                > bus.payloadMaxBytes()) {
-            refuse(message, payload, fields, StanErrors.TOO_LARGE); // it could never be delivered
+        } else if (!isDeliverable(fields, largeBytes)) {
+            refuse(message, payload, fields, StanErrors.TOO_LARGE);
         } else {
-            submit(message, payload, fields, channel);
+            submit(message, payload, fields, channel, largeData);
         }
-        return true;
     }
 
-    private void submit(Message message, byte[] payload, PubFields fields, Channel channel) {
+    private boolean isDeliverable(PubFields fields, int largeBytes) {
+        return Math.max(fields.replyLength, fields.dataLength) <= LargeRecord.INLINE_BYTES_MAX
+                && largeBytes <= LargeRecord.DATA_BYTES_MAX
+                && (largeBytes == 0 || LargeMessageMemory.problem(largeBytes).isEmpty())
+                && DeliverySize.max(fields.replyLength, fields.dataLength + largeBytes, fields.channelLength)
+                        <= bus.payloadMaxBytes();
+    }
+
+    private void submit(
+            Message message, byte[] payload, PubFields fields, Channel channel, @Nullable ByteBuf largeData) {
         Sender sender = message.sender();
         PublishOrder order = sender == null ? PublishOrder.UNKNOWN : sender.publishOrder();
         PendingPublication publication = new PendingPublication(
@@ -103,6 +126,9 @@ final class PublishRequests implements Subscriber {
                 channel,
                 connIds.find(payload, fields.connIdStart, fields.connIdLength),
                 clients.find(payload, fields.clientIdStart, fields.clientIdLength));
+        if (largeData != null) {
+            publication.attach(largeData.retain());
+        }
         order.submit(() -> log.publish(publication));
     }
 

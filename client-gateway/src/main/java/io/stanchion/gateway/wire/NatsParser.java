@@ -1,7 +1,11 @@
 package io.stanchion.gateway.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.ReferenceCountUtil;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +56,7 @@ public final class NatsParser implements AutoCloseable {
     /** Bytes of the control line which are known to hold no LF. */
     private int scanned;
 
+    private @Nullable LargePayloads largePayloads;
     private int argumentCount;
     /** Length of the PUB or HPUB line whose payload is incomplete. */
     private int lineLength;
@@ -62,7 +67,8 @@ public final class NatsParser implements AutoCloseable {
 
     private enum State {
         CONTROL_LINE, // PUB foo 5\r\n <here> hello\r\n
-        PAYLOAD // hello\r\n <here>
+        PAYLOAD, // hello\r\n <here>
+        LARGE_PAYLOAD
     }
 
     public NatsParser(ByteBufAllocator allocator, int controlLineMax, int payloadMax) {
@@ -75,6 +81,11 @@ public final class NatsParser implements AutoCloseable {
     public void limit(int newControlLineMax, int newPayloadMax) {
         controlLineMax = newControlLineMax;
         payloadMax = newPayloadMax;
+    }
+
+    /** Without a collector, large payloads are read like small ones. */
+    public void collectWith(LargePayloads collector) {
+        largePayloads = collector;
     }
 
     /** Whether HPUB is acceptable from here on. */
@@ -203,6 +214,7 @@ public final class NatsParser implements AutoCloseable {
         return switch (state) {
             case CONTROL_LINE -> readControlLine(in, sink);
             case PAYLOAD -> readPayload(in, sink);
+            case LARGE_PAYLOAD -> readLargePayload(in, sink);
         };
     }
 
@@ -325,8 +337,18 @@ public final class NatsParser implements AutoCloseable {
         contentLength = total;
         headerLength = headers;
         sizeCount = sizes;
-        state = State.PAYLOAD;
+        state = total > ChunkedBuffer.SMALL_BYTES_MAX && largePayloads != null ? State.LARGE_PAYLOAD : State.PAYLOAD;
         return true;
+    }
+
+    /** The sink must not postpone such a publish. */
+    private boolean readLargePayload(ByteBuf in, NatsSink sink) {
+        ByteBuf whole = requireNonNull(largePayloads).collect(in, lineLength + contentLength + 2, contentLength);
+        try {
+            return whole != null && readPayload(whole, sink);
+        } finally {
+            ReferenceCountUtil.release(whole);
+        }
     }
 
     private boolean readPayload(ByteBuf in, NatsSink sink) {

@@ -2,6 +2,7 @@ package io.stanchion.gateway.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 
 /** A view of a PUB or HPUB in the input buffer. The parser reuses the object for the next operation. */
 public final class PublishFrame {
@@ -52,6 +53,11 @@ public final class PublishFrame {
     /** Header block and payload, not copied. A caller that keeps the slice must retain it. */
     public ByteBuf content() {
         return contentLength == 0 ? Unpooled.EMPTY_BUFFER : source.slice(contentStart, contentLength);
+    }
+
+    /** Whether the content is in a {@link ChunkedBuffer}. */
+    public boolean isLarge() {
+        return source instanceof ChunkedBuffer;
     }
 
     /** Whether the sink has got this publish before, see {@link NatsParser#postponePublish}. */

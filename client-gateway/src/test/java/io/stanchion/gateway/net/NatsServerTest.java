@@ -144,6 +144,18 @@ class NatsServerTest {
     }
 
     @Test
+    void shouldDisconnectAClientThatHoldsMemoryForALargeMessageAndDoesNotSendIt() throws Exception {
+        ConnectionLimits limits = ConnectionLimits.defaults().withPayloadMaxBytes(2 << 20);
+        NatsServer server = start(
+                config().toBuilder().limits(limits.withWriteDeadlineMillis(50)).build());
+        RawClient client = open(RawClient.connected(server.port()));
+
+        client.say("PUB a 2000000\r\nthe beginning");
+
+        assertThat(client.readLine()).isEqualTo("-ERR 'Stale Connection'");
+    }
+
+    @Test
     void shouldLetTheLastClientsGoWhenThereAreTooMany() throws Exception {
         NatsServer server = start(config());
         RawClient first = open(RawClient.connected(server.port()));

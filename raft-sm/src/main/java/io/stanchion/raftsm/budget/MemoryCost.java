@@ -22,6 +22,9 @@ public final class MemoryCost {
 
     private static final int FORMER_INBOX_BYTES = 160;
 
+    /** Its row with three indexes, and the store's entry for its chunks. */
+    private static final int LARGE_MESSAGE_BYTES = 900;
+
     /**
      * A range is held in the model, in the leader's dispatcher and its indexes, and in the queue of unsent deliveries. If it is far from
      * other ranges, it also has a row of its own.
@@ -73,6 +76,11 @@ public final class MemoryCost {
     public static long ofSubscription(String clientId, String inbox, String ackInbox, String user) {
         long names = ofText(clientId) + ofText(inbox) + ofText(ackInbox) + ofText(user);
         return SUBSCRIPTION_BYTES + Math.max(names, ASCII_CHAR_BYTES * SUBSCRIPTION_CHARS_PREPAID);
+    }
+
+    /** Of a stored message whose data is in chunks. */
+    public static long ofLargeMessage(String user) {
+        return LARGE_MESSAGE_BYTES + ofText(user);
     }
 
     /** Of pending messages. */

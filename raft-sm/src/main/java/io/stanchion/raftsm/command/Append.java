@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Stores a run of messages in a channel, which is created if necessary. Messages that must be refused are cut out of the run; the others
  * are stored. If no message is refused, the records are not read at all.
  */
-public record Append(String channel, List<Publisher> publishers, ByteString records) implements Command {
+public record Append(String channel, List<Publisher> publishers, ByteString records)
+        implements Command, AppendLarge.Message {
     private static final Refusal UNKNOWN_PUBLISHER = Refusals.of(Refusal.Code.UNKNOWN_PUBLISHER);
     private static final Refusal OVERTAKEN = Refusals.of(Refusal.Code.OVERTAKEN);
 
@@ -86,6 +87,16 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
         return stored == index
                 ? Outcome.of(out)
                 : Outcome.of(ReplyProto.newBuilder().setAppend(refused).build(), out);
+    }
+
+    @Override
+    public Command with(ByteString other) {
+        return new Append(channel, publishers, other);
+    }
+
+    @Override
+    public Owner owner(MachineState state) {
+        return creator(publishers.get(0).session(state));
     }
 
     /** Returns why the messages of a publisher are refused, or null. The fence comes last, so that only a stored message moves it. */

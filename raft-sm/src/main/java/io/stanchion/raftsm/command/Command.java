@@ -7,6 +7,8 @@ import io.stanchion.raftsm.model.MachineState;
 /** A command in the Raft log, with the logic that applies it. */
 public sealed interface Command
         permits Append,
+                AppendChunk,
+                AppendLarge,
                 Ack,
                 OpenSession,
                 CloseSession,

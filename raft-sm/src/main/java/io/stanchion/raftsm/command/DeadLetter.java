@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.DeadLetterProto;
 import io.stanchion.proto.command.DeadLetterReply;
@@ -9,6 +10,7 @@ import io.stanchion.proto.command.DeadLettersReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.record.DeadLetterStatsRecord;
+import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
@@ -16,11 +18,13 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.row.ChunkedData;
 import java.util.List;
 
 /**
  * Settles messages that have reached their consumer's delivery limit, and stores them as dead letters. A message whose
- * ack precedes this command in the log is skipped. A later ack has no effect.
+ * ack precedes this command in the log is skipped. A later ack has no effect. The letter of a large message shares its
+ * chunks, and is skipped if they were deleted meanwhile.
  *
  * @param term of the leader that counted the deliveries. The command has no effect if it is appended in a later term
  */
@@ -63,12 +67,20 @@ public record DeadLetter(long term, List<Letter> letters) implements Command {
     private static DeadLetterReply apply(Letter letter, ApplyContext context, MachineState state, EffectCollector out) {
         DeadLetterReply.Builder reply = DeadLetterReply.newBuilder();
         Consumer consumer = state.consumer(letter.consumer);
-        if (consumer == null || !consumer.isUnsettled(letter.sequence)) {
+        LargeRecord large = LargeRecord.tryParseRun(letter.record);
+        ChunkedData data = large == null ? null : state.largeMessages().dataOf(large);
+        if (consumer == null || !consumer.isUnsettled(letter.sequence) || (large != null && data == null)) {
             return reply.setLate(true).build();
         }
         if (!letter.channel.isEmpty()) {
             Owner creator = Owner.adminOf(letter.channel);
             Refusal refusal = state.channelRefusal(letter.channel, creator);
+            if (refusal == null && data != null) {
+                refusal = state.budget()
+                        .refusal(
+                                data.owner(),
+                                MemoryCost.ofLargeMessage(data.owner().user()));
+            }
             if (refusal != null) {
                 return reply.setRefusal(refusal).build();
             }

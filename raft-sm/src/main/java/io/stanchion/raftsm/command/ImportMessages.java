@@ -34,7 +34,7 @@ public record ImportMessages(
         List<Long> timestamps,
         ByteString records,
         long deletedBefore)
-        implements Command {
+        implements Command, AppendLarge.Message {
     public static ImportMessages from(ImportMessagesProto proto) {
         return new ImportMessages(
                 proto.getChannel(),
@@ -76,6 +76,16 @@ public record ImportMessages(
             outcome = ImportReply.Outcome.NOT_NEXT;
         }
         return Outcome.of(reply(target, outcome), out);
+    }
+
+    @Override
+    public Command with(ByteString other) {
+        return new ImportMessages(channel, firstSequence, previousTimestampNanos, timestamps, other, deletedBefore);
+    }
+
+    @Override
+    public Owner owner(MachineState state) {
+        return Owner.adminOf(channel);
     }
 
     static ReplyProto reply(Channel channel, ImportReply.Outcome outcome) {

@@ -219,6 +219,7 @@ public final class Channel extends StoredRow {
     /** Deletes all messages and consumers, as part of deleting the channel. */
     void clear() {
         storeTotals.add(first - last - 1, -bytes);
+        runs.onTrimmed(last + 1);
     }
 
     // Messages
@@ -232,14 +233,14 @@ public final class Channel extends StoredRow {
 
     /** Stores a run, and leaves it to the caller to enforce the limits and to notify the leader. */
     void store(int count, long timestampNanos, ByteString records, EffectCollector out) {
-        runs.append(last + 1, count, timestampNanos, records);
+        int size = runs.append(last + 1, count, timestampNanos, records);
         chain = fingerprint().next(chain, last + 1, count, timestampNanos, records);
         if (first > last) {
             firstTimestampNanos = timestampNanos;
         }
         last += count;
-        bytes += records.size();
-        storeTotals.add(count, records.size());
+        bytes += size;
+        storeTotals.add(count, size);
         lastTimestampNanos = timestampNanos;
         if (out.isDelivering()) {
             deliverable = last;
@@ -341,9 +342,7 @@ public final class Channel extends StoredRow {
 
     /** Deletes messages up to this one, or as many of them as one entry may. */
     public void purge(long end, EffectCollector out) {
-        long firstBefore = first;
-        dropBelow(end + 1, RUNS_DROPPED_MAX);
-        if (first > firstBefore) {
+        if (dropBelow(end + 1, RUNS_DROPPED_MAX) < RUNS_DROPPED_MAX) {
             out.onMemberChanged(this);
         }
     }
@@ -359,6 +358,7 @@ public final class Channel extends StoredRow {
             storeTotals.add(first - next, -dropped);
             first = next;
             firstTimestampNanos = next <= run.last() ? run.timestampNanos() : UNKNOWN;
+            runs.onTrimmed(first);
             changed();
         }
         return left;

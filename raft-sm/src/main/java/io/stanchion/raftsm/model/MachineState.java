@@ -25,6 +25,7 @@ import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.row.Fingerprint;
+import io.stanchion.raftsm.model.row.LargeMessages;
 import io.stanchion.raftsm.model.row.RollingDigest;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoredRow;
@@ -126,6 +127,7 @@ public final class MachineState {
         }
         all.addAll(sessions.all());
         all.addAll(gateways.values());
+        all.addAll(largeMessages().all());
         return all;
     }
 
@@ -403,6 +405,16 @@ public final class MachineState {
         out.add(new ChannelCreated(name));
         inactivityTimers.arm(created, out);
         return created;
+    }
+
+    public LargeMessages largeMessages() {
+        return changeLog.largeMessages();
+    }
+
+    /** An ID for chunks, which the store keeps like the messages of a channel. */
+    public long newDataId() {
+        header.changed();
+        return header.nextChannel++;
     }
 
     public InactivityTimers inactivityTimers() {

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.model;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.record.ChannelRecord;
+import io.stanchion.proto.record.ChunkedDataRecord;
 import io.stanchion.proto.record.GatewayRecord;
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.proto.record.PendingBlockRecord;
@@ -13,6 +14,7 @@ import io.stanchion.proto.record.SubscriptionRow;
 import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChunkedData;
 import io.stanchion.raftsm.model.row.CorruptRowException;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.RunIndex;
@@ -84,8 +86,10 @@ final class StateLoader {
     private void read(Changes.Table table, ByteString key, ByteString value) throws InvalidProtocolBufferException {
         switch (table) {
             case META -> {
-                if (key.equals(MachineHeader.KEY)) { // the other rows of this table belong to the store
+                if (key.equals(MachineHeader.KEY)) {
                     state.header().restore(MachineRecord.parseFrom(value));
+                } else if (ChunkedData.isKey(key)) {
+                    state.largeMessages().restore(key, ChunkedDataRecord.parseFrom(value));
                 }
             }
             case CHANNELS -> readChannel(RowKeys.number(key, 0), ChannelRecord.parseFrom(value));

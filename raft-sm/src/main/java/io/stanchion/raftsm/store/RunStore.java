@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.store;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.Changes.Trim;
 import io.stanchion.raftsm.model.row.RunIndex;
@@ -245,9 +247,32 @@ public final class RunStore implements RunIndex, MessageReader {
                 return;
             }
             for (PutRun run : page(channel, channelId, next, end)) {
-                RunValue.forEach(run, next, end, sink);
+                LargeRecord large = largeRecordOf(run);
+                if (large == null) {
+                    RunValue.forEach(run, next, end, sink);
+                } else {
+                    readLarge(run, large, sink);
+                }
                 next = Math.max(next, StoredChannel.lastOf(run) + 1);
             }
+        }
+    }
+
+    /** A large message is always a run of its own. A chunk may begin with any bytes. */
+    private static @Nullable LargeRecord largeRecordOf(PutRun run) {
+        return run.count() == 1 && run.channelId() < LargeRecord.DATA_ID_MIN
+                ? LargeRecord.tryParseRun(run.records())
+                : null;
+    }
+
+    private void readLarge(PutRun run, LargeRecord large, Sink sink) {
+        if (sink instanceof ReferenceSink references) {
+            references.onLargeMessage(run.first(), run.timestampNanos(), large);
+            return;
+        }
+        List<ByteString> parts = new ArrayList<>(List.of(large.prefix()));
+        if (readData(large, parts::add)) {
+            sink.onMessage(run.first(), run.timestampNanos(), ByteString.copyFrom(parts));
         }
     }
 

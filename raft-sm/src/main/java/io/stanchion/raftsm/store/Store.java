@@ -119,6 +119,7 @@ public final class Store implements AutoCloseable {
             HeapCheck.check(MachineState.memoryBytesOf(database.rows(Changes.Table.META)));
             MachineState machine = MachineState.restore(runs, database.rows());
             machine.channels().forEach(channel -> runs.restore(channel.id(), channel.first(), channel.last()));
+            machine.largeMessages().all().forEach(data -> runs.restore(data.id(), 1, data.chunks()));
             return machine;
         } catch (CorruptRowException e) {
             throw new CorruptStoreException(String.valueOf(e.getMessage()), e);

@@ -32,6 +32,11 @@ public record ConnectionLimits(
         return new ConnectionLimits(4096, 1 << 20, 64L << 20, 0, 0, 120_000, 2, 10_000);
     }
 
+    /** The time in which a client must send or read this many bytes of large messages: the write deadline, and a second for each megabyte. */
+    public long transferMillis(long bytes) {
+        return writeDeadlineMillis + ((bytes * 1000) >> 20);
+    }
+
     public ConnectionLimits withControlLineMaxBytes(int bytes) {
         return new ConnectionLimits(
                 bytes,

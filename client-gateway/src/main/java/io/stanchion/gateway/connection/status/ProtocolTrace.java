@@ -2,6 +2,7 @@ package io.stanchion.gateway.connection.status;
 
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.wire.NatsSink;
 import io.stanchion.gateway.wire.ProtocolViolation;
 import io.stanchion.gateway.wire.PublishFrame;
@@ -71,8 +72,9 @@ public final class ProtocolTrace {
 
     private String shown(ByteBuf content) {
         int size = content.readableBytes();
-        int max = bytesMax.getAsInt();
-        boolean isCut = max > 0 && size > max;
+        int configured = bytesMax.getAsInt();
+        int max = configured > 0 ? configured : ChunkedBuffer.SMALL_BYTES_MAX;
+        boolean isCut = size > max;
         int length = isCut ? max : size;
         String text = content.toString(content.readerIndex(), length, StandardCharsets.UTF_8);
         // A line of the log must stay one line, whatever a client sends.

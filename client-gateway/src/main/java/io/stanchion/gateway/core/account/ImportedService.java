@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
@@ -106,10 +107,19 @@ final class ImportedService implements Subscriber, AutoCloseable {
         if (path == null) {
             return false;
         }
+        if (request.headerBytes() > ChunkedBuffer.SMALL_BYTES_MAX) {
+            return false; // rewriting them would take several times their size
+        }
         Requester requester = Requester.of(sender, path);
         Subject reply = request.reply();
         Subject crossing = reply == null ? null : replies.open(reply);
-        boolean isTaken = exporter.publish(passedOn(request, crossing, requester));
+        Message passedOn = passedOn(request, crossing, requester);
+        boolean isTaken;
+        try {
+            isTaken = exporter.publish(passedOn);
+        } finally {
+            passedOn.content().release();
+        }
         if (!isTaken && crossing != null) {
             replies.close(crossing);
         }
@@ -118,18 +128,24 @@ final class ImportedService implements Subscriber, AutoCloseable {
 
     private Message passedOn(Message request, @Nullable Subject crossing, Requester requester) {
         byte[] headers = headers(request, requester.describe(rules.sharesClientInfo()));
+        return new Message(
+                there.apply(request.subject()), crossing, headers.length, content(headers, request), null, requester);
+    }
+
+    /** These headers with the payload of the request. A large payload is not copied. The caller releases the result. */
+    private static ByteBuf content(byte[] headers, Message request) {
         ByteBuf old = request.content();
+        int payloadStart = old.readerIndex() + request.headerBytes();
         int payloadBytes = old.readableBytes() - request.headerBytes();
+        if (ChunkedBuffer.isChunked(old)) {
+            ChunkedBuffer shared = new ChunkedBuffer(() -> {});
+            shared.append(headers);
+            return shared.addComponent(true, old.retainedSlice(payloadStart, payloadBytes));
+        }
         byte[] content = new byte[headers.length + payloadBytes];
         System.arraycopy(headers, 0, content, 0, headers.length);
-        old.getBytes(old.readerIndex() + request.headerBytes(), content, headers.length, payloadBytes);
-        return new Message(
-                there.apply(request.subject()),
-                crossing,
-                headers.length,
-                Unpooled.wrappedBuffer(content),
-                null,
-                requester);
+        old.getBytes(payloadStart, content, headers.length, payloadBytes);
+        return Unpooled.wrappedBuffer(content);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeConfig.EffectiveSetting;
 import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.ReloadScope;
+import io.stanchion.node.server.HeapRequirement;
 import io.stanchion.node.server.StanchionNode;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -59,6 +60,7 @@ final class ConfigReloader {
         try {
             next = source.load();
             refuseLoginsBesideOpenPeerPort(next);
+            HeapRequirement.check(next);
             Set<String> changed = changed(next);
             Set<ReloadScope> reached = EnumSet.noneOf(ReloadScope.class);
             changed.forEach(key -> reached.add(scopeOf(key, next)));

@@ -1,11 +1,13 @@
 package io.stanchion.node.delivery;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.RateLimitedLog;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.codec.DeliverySize;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.delivery.deadletter.DeadLetterRecord;
 import io.stanchion.node.delivery.deadletter.DeadLetterRules;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.CommandProto;
@@ -113,13 +115,20 @@ final class DeadLetters {
         }
         int nameBytes = QualifiedName.of(channel).name().getBytes(StandardCharsets.UTF_8).length;
         long bytesMax = clients.to(channel).bus().payloadMaxBytes() - DeliverySize.max(0, 0, nameBytes);
-        reader.read(
-                message.channelId(),
-                message.sequence(),
-                message.sequence(),
-                (sequence, timestampNanos, original) -> letter.setChannel(channel)
-                        .setRecord(DeadLetterRecord.of(
-                                message, clientOf.apply(message.subscription()), timestampNanos, original, bytesMax)));
+        String client = clientOf.apply(message.subscription());
+        reader.read(message.channelId(), message.sequence(), message.sequence(), new MessageReader.ReferenceSink() {
+            @Override
+            public void onMessage(long sequence, long timestampNanos, ByteString original) {
+                letter.setChannel(channel)
+                        .setRecord(DeadLetterRecord.of(message, client, timestampNanos, original, bytesMax));
+            }
+
+            @Override
+            public void onLargeMessage(long sequence, long timestampNanos, LargeRecord original) {
+                letter.setChannel(channel)
+                        .setRecord(DeadLetterRecord.of(message, client, timestampNanos, original, bytesMax));
+            }
+        });
         if (letter.getChannel().isEmpty()) {
             dispatchers.onDeadLetterSettled(message); // it was deleted meanwhile
             return null;

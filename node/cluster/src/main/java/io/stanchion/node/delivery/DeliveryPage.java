@@ -6,6 +6,8 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.node.delivery.large.LargeMessage;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.Varints;
@@ -20,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * A few consecutive messages of a channel as pb.MsgProto, back to back in one array. The stored record is fields 3 and 4 as they go over
  * the wire; sequence and channel are put before it, time and redelivery behind.
  *
+ * <p>A page ends before a large message.
+ *
  * <p>The page is cached: when a message goes to many subscriptions, the message is read and encoded once. Owned by the leader's thread.
  */
-final class DeliveryPage implements MessageReader.Sink {
+final class DeliveryPage implements MessageReader.ReferenceSink {
     private static final int SEQUENCE_TAG = 1 << 3;
     private static final int CHANNEL_TAG = 2 << 3 | 2;
     private static final int TIMESTAMP_TAG = 5 << 3;
@@ -46,6 +50,8 @@ final class DeliveryPage implements MessageReader.Sink {
     private long channelId;
     private Span wanted = Span.of(0, 0);
     private int redeliveryCount;
+    private String channel = "";
+    private @Nullable LargeMessage large;
 
     DeliveryPage(MessageReader reader) {
         this.reader = reader;
@@ -66,7 +72,8 @@ final class DeliveryPage implements MessageReader.Sink {
         channelId = delivery.channelId();
         wanted = span;
         redeliveryCount = delivery.redeliveryCount();
-        channelField = channelField(QualifiedName.of(delivery.channel()).name());
+        channel = QualifiedName.of(delivery.channel()).name();
+        channelField = channelField(channel);
         int likely = sizeBefore + sizeBefore / 8; // pages of one subscription are alike
         bytes = new byte[Math.max(BYTES_MIN, Math.min(likely, 2 * DeliveryRunner.PAGE_BYTES))];
         reader.read(channelId, first, last, this);
@@ -80,6 +87,17 @@ final class DeliveryPage implements MessageReader.Sink {
     /** How many messages there are: fewer than asked for if some were trimmed or are gaps. */
     int count() {
         return count;
+    }
+
+    /** The last sequence that this page covers, of those that were asked for up to {@code last}. */
+    long end(long last) {
+        return large == null ? last : large.sequence() - 1;
+    }
+
+    /** The large message with this sequence; null unless the page ends before it. */
+    @Nullable
+    LargeMessage largeAt(long sequence) {
+        return large != null && large.sequence() == sequence ? large : null;
     }
 
     /** The size of the first {@code messages} messages. */
@@ -106,11 +124,19 @@ final class DeliveryPage implements MessageReader.Sink {
         bytes = new byte[0];
         loaded = Unpooled.EMPTY_BUFFER;
         count = 0;
+        large = null;
+    }
+
+    @Override
+    public void onLargeMessage(long sequence, long timestampNanos, LargeRecord record) {
+        if (large == null && wanted.contains(sequence)) {
+            large = new LargeMessage(channel, sequence, timestampNanos, redeliveryCount, record);
+        }
     }
 
     @Override
     public void onMessage(long sequence, long timestampNanos, ByteString record) {
-        if (!wanted.contains(sequence)) {
+        if (large != null || !wanted.contains(sequence)) {
             return;
         }
         int at = bytes(count);

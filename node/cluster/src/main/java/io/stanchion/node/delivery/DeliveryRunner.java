@@ -1,11 +1,16 @@
 package io.stanchion.node.delivery;
 
+import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.memory.ClientMemory.Owner;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.node.delivery.large.LargeDeliveries;
+import io.stanchion.node.delivery.large.LargeMessage;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.store.codec.MessageReader;
@@ -35,10 +40,11 @@ final class DeliveryRunner {
     private final MessageReader reader;
     private final PageLoader loader;
     private final DeliveryPage page;
+    private final LargeDeliveries large;
     private final Prefetcher prefetcher;
     private final Map<Long, Backlog> backlogs = new LinkedHashMap<>();
 
-    /** Backlogs of subscriptions whose client is not connected at the moment, or whose next page is being loaded. */
+    /** Backlogs of subscriptions whose client is not connected at the moment, whose next page is being loaded, or that wait for a large message. */
     private final Map<Long, Backlog> parked = new LinkedHashMap<>();
 
     /** Backlogs of subscriptions whose connection or node is congested. */
@@ -70,6 +76,7 @@ final class DeliveryRunner {
         this.reader = reader;
         this.loader = new PageLoader(reader, mailbox, this::resume);
         this.page = new DeliveryPage(reader);
+        this.large = new LargeDeliveries(reader, loader.threads(), mailbox::post, this::resume);
         this.prefetcher = prefetcher;
     }
 
@@ -124,11 +131,12 @@ final class DeliveryRunner {
         Backlog backlog = entry.getValue();
         oldest.remove();
         MessageBus bus = clients.to(backlog.first().channel()).bus();
-        if (!inboxes.isPresent(
-                subscription,
-                bus,
-                Subject.of(backlog.first().inbox()),
-                backlog.first().recipient())) {
+        if (large.isBusy(subscription)
+                || !inboxes.isPresent(
+                        subscription,
+                        bus,
+                        Subject.of(backlog.first().inbox()),
+                        backlog.first().recipient())) {
             parked.put(subscription, backlog);
             return;
         }
@@ -137,7 +145,7 @@ final class DeliveryRunner {
             return;
         }
         deliverPage(backlog, bus);
-        if (backlog.isPageRequested()) {
+        if (backlog.isPageRequested() || large.isBusy(subscription)) {
             parked.put(subscription, backlog);
         } else if (!backlog.isEmpty()) {
             backlogs.put(subscription, backlog); // behind all others
@@ -147,6 +155,7 @@ final class DeliveryRunner {
     /** Whether a message to this subscription could be sent now, and would not overtake another one. */
     boolean maySendAtOnce(long subscription) {
         return backlogOf(subscription) == null
+                && !large.isBusy(subscription)
                 && inboxes.isUnchanged(subscription)
                 && inboxes.hasCredit(subscription)
                 && mayDeliver.getAsBoolean();
@@ -217,6 +226,7 @@ final class DeliveryRunner {
         parked.remove(subscription);
         backpressured.remove(subscription);
         loader.cancel(subscription);
+        large.cancel(subscription);
         endPrefetch(subscription);
         backlogs.remove(subscription);
     }
@@ -251,13 +261,71 @@ final class DeliveryRunner {
             return;
         }
         page.load(delivery, first, last);
+        LargeMessage next = page.largeAt(first);
+        if (next != null) {
+            large.start(delivery.subscription(), ownerOf(delivery), next, new LargeReceiver(backlog, delivery, bus));
+            return;
+        }
         int sent = publish(Subject.of(delivery.inbox()), delivery.recipient(), bus);
-        long done = sent == page.count() ? last : page.sequence(sent) - 1;
+        long done = sent == page.count() ? page.end(last) : page.sequence(sent) - 1;
         trace.sent(delivery, first, done, sent);
         if (delivery.redeliveryCount() > 0) {
             counters.onRedelivered(sent);
         }
         backlog.advance(done, sent, page.bytes(sent));
+    }
+
+    private static Owner ownerOf(Delivery delivery) {
+        Recipient recipient = delivery.recipient();
+        String user = recipient == null ? "" : recipient.login().user();
+        return Owner.of(QualifiedName.of(delivery.channel()).account(), user, delivery.subscription());
+    }
+
+    /** A backlog whose first message is large. Anything may happen to it while that message is loaded. */
+    private final class LargeReceiver implements LargeDeliveries.Receiver {
+        private final Backlog backlog;
+        private final Delivery delivery;
+        private final MessageBus bus;
+
+        LargeReceiver(Backlog backlog, Delivery delivery, MessageBus bus) {
+            this.backlog = backlog;
+            this.delivery = delivery;
+            this.bus = bus;
+        }
+
+        @Override
+        public boolean isReady() {
+            long subscription = delivery.subscription();
+            return backlogOf(subscription) == backlog
+                    && backlog.first().first() == delivery.first()
+                    && backlog.first().redeliveryCount() == delivery.redeliveryCount()
+                    && inboxes.isUnchanged(subscription)
+                    && inboxes.hasCredit(subscription)
+                    && mayDeliver.getAsBoolean();
+        }
+
+        @Override
+        public void send(ByteBuf content) {
+            Subject inbox = Subject.of(delivery.inbox());
+            if (StanSubjects.isInbox(inbox)) {
+                bus.publish(new Message(inbox, null, 0, content, term, null, delivery.recipient()));
+            }
+            trace.sent(delivery, delivery.first(), delivery.first(), 1);
+            counters.onDelivered(1, content.readableBytes());
+            if (delivery.redeliveryCount() > 0) {
+                counters.onRedelivered(1);
+            }
+            skip();
+        }
+
+        @Override
+        public void skip() {
+            backlog.advance(delivery.first(), 0, 0);
+            if (backlog.isEmpty()) {
+                parked.remove(delivery.subscription());
+                backlogs.remove(delivery.subscription());
+            }
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package io.stanchion.node.delivery;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,11 @@ final class PageLoader {
     void load(long subscription, long channelId, long first, long last) {
         waiting.put(subscription, new Page(subscription, channelId, first, last));
         startNext();
+    }
+
+    /** The threads, for other reads from the disk. */
+    Executor threads() {
+        return threads;
     }
 
     /** Drops a load that has not started yet. */

@@ -137,7 +137,7 @@ final class Prefetcher {
         return begun;
     }
 
-    private Sent send(
+    private @Nullable Sent send(
             PrefetchState prefetchState,
             Delivery delivery,
             long prefetchUntil,
@@ -158,11 +158,14 @@ final class Prefetcher {
                 return new Sent(first - 1, 0, 0);
             }
             page.load(delivery, from, until);
+            if (page.largeAt(first) != null) {
+                return null; // the buffer has delivered all earlier messages, and gets later ones only afterwards
+            }
             if (!mayDeliver.getAsBoolean()) {
                 return new Sent(first - 1, 0, 0);
             }
             messages = RemoteBuffers.fill(frame, page);
-            prefetchState.keptUntil = messages == page.count() ? until : page.sequence(messages) - 1;
+            prefetchState.keptUntil = messages == page.count() ? page.end(until) : page.sequence(messages) - 1;
             prefetchState.sentUntil = Math.max(prefetchState.sentUntil, prefetchState.keptUntil);
         }
         int size = page.bytes(messages);

@@ -2,6 +2,7 @@ package io.stanchion.node.raft;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import java.io.IOException;
@@ -30,6 +31,33 @@ interface BatchPart {
 
     /** The command was not applied, and never will be. */
     void refuse(Refusal reason);
+
+    /** A chunk of a large message. It is copied into the batch, and not kept. */
+    final class OfChunk implements BatchPart {
+        private CommandProto command;
+
+        OfChunk(ProposalItem.Chunk chunk) {
+            command = chunk.toCommand();
+        }
+
+        @Override
+        public int seal() {
+            return command.getSerializedSize();
+        }
+
+        @Override
+        public int writeTo(byte[] target, int offset) {
+            int end = BatchPart.write(command, target, offset);
+            command = CommandProto.getDefaultInstance();
+            return end;
+        }
+
+        @Override
+        public void onReply(ReplyProto reply) {}
+
+        @Override
+        public void refuse(Refusal reason) {}
+    }
 
     /** A command that arrived complete. */
     record Whole(ProposalItem.Command item) implements BatchPart {

@@ -6,6 +6,7 @@ import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
 import io.stanchion.node.storage.IncarnationCounter;
 import io.stanchion.proto.Refusals;
+import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -193,7 +194,17 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
             item.refuse(OVERLOADED);
             return;
         }
-        if (memoryBytesAfter(item.bytes()) > settings.parkedBytesMax()) {
+        if (item instanceof ProposalItem.Publish publish && publish.upload() != null) {
+            Upload upload = publish.upload();
+            for (int offset = 0; offset < upload.bytes(); offset += Upload.CHUNK_BYTES) {
+                park(new ProposalItem.Chunk(publish.publication(), upload, offset, item.queuedNanos()));
+            }
+        }
+        park(item);
+    }
+
+    private void park(ProposalItem item) {
+        if (memoryBytesAfter(item.parkedBytes()) > settings.parkedBytesMax()) {
             saturated.set(true);
             release(0); // all work may have been done meanwhile, and no later event would release the sockets
         }
@@ -412,7 +423,7 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
                 send(); // the next batch is sent while this one's publishers are answered
             }
             oldest.complete();
-            release(oldest.bytes());
+            release(oldest.parkedBytes());
             any = true;
         }
         if (any) {
@@ -450,7 +461,7 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
                 item = waiting.takeOlderThan(parkedNanosMax(), now)) {
             boolean isLeaderWorking = now - completedNanos < ATTEMPT_NANOS_MAX && submitter.knowsLeader();
             item.refuse(isLeaderWorking && item.isClientRequest() ? OVERLOADED : NO_LEADER);
-            release(item.bytes());
+            release(item.parkedBytes());
         }
     }
 

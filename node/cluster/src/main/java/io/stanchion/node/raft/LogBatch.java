@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.stanchion.gateway.service.Publication;
+import io.stanchion.proto.Upload;
 import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
@@ -35,6 +36,7 @@ final class LogBatch {
     private @Nullable Publication latest;
     private int items;
     private long bytes;
+    private long parkedBytes;
 
     private long number;
     private long sealedNanos;
@@ -46,14 +48,25 @@ final class LogBatch {
     void add(ProposalItem item) {
         items++;
         bytes += item.bytes();
+        parkedBytes += item.parkedBytes();
         if (item instanceof ProposalItem.Publish publish) {
-            if (hasReconnected(publish.publication())) {
-                openRuns.clear();
-            }
-            openRun(publish.publication().channel()).add(publish.publication());
+            add(publish.publication(), publish.upload());
+        } else if (item instanceof ProposalItem.Chunk chunk) {
+            parts.add(new BatchPart.OfChunk(chunk));
         } else if (item instanceof ProposalItem.Command command) {
             openRuns.clear();
             parts.add(new BatchPart.Whole(command));
+        }
+    }
+
+    private void add(Publication publication, @Nullable Upload upload) {
+        if (hasReconnected(publication) || upload != null) {
+            openRuns.clear();
+        }
+        if (upload == null) {
+            openRun(publication.channel()).add(publication);
+        } else {
+            parts.add(new PublishRun(publication, upload));
         }
     }
 
@@ -95,6 +108,11 @@ final class LogBatch {
 
     long bytes() {
         return bytes;
+    }
+
+    /** See {@link ProposalItem#parkedBytes}. */
+    long parkedBytes() {
+        return parkedBytes;
     }
 
     /** The clients that have messages in this batch. */

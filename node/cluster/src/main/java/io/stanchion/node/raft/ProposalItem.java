@@ -1,6 +1,12 @@
 package io.stanchion.node.raft;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.service.Publication;
+import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
@@ -18,7 +24,12 @@ sealed interface ProposalItem {
     /** Approximate size in bytes, in a batch and in memory. */
     int bytes();
 
-    /** Whether this is a large message. Under overload, commands and small messages pass large ones. */
+    /** The bytes that count against {@link LogSettings#parkedBytesMax}. */
+    default int parkedBytes() {
+        return bytes();
+    }
+
+    /** Whether this is a large message, or a chunk. Under overload, commands and small messages pass large ones. */
     default boolean isLarge() {
         return false;
     }
@@ -41,12 +52,26 @@ sealed interface ProposalItem {
     /** The work was refused and will never be done. */
     void refuse(Refusal reason);
 
-    record Publish(Publication publication, int bytes, long queuedNanos) implements ProposalItem {
+    /** @param upload null unless the data of the message precedes it in {@link Chunk}s */
+    record Publish(
+            Publication publication,
+            int bytes,
+            long queuedNanos,
+            @Nullable Upload upload) implements ProposalItem {
         /** Names and answer of usual length. */
         private static final int OVERHEAD_BYTES = 64;
 
         Publish(Publication publication, long queuedNanos) {
-            this(publication, publication.recordBytes() + Math.max(OVERHEAD_BYTES, besides(publication)), queuedNanos);
+            this(
+                    publication,
+                    publication.recordBytes() + Math.max(OVERHEAD_BYTES, besides(publication)),
+                    queuedNanos,
+                    uploadOf(publication));
+        }
+
+        private static @Nullable Upload uploadOf(Publication publication) {
+            ByteBuf data = publication.largeData();
+            return data == null ? null : Upload.of(data.readableBytes());
         }
 
         @Override
@@ -74,6 +99,46 @@ sealed interface ProposalItem {
         @Override
         public void refuse(Refusal reason) {
             publication.onRefused(reason);
+        }
+    }
+
+    /** A part of the data of a large message. If a chunk is refused, the log refuses the message, so a chunk needs no answer. */
+    record Chunk(Publication publication, Upload upload, int offset, long queuedNanos) implements ProposalItem {
+        private static final int OVERHEAD_BYTES = 64;
+
+        @Override
+        public int bytes() {
+            return upload.chunkBytes(offset) + OVERHEAD_BYTES;
+        }
+
+        /** The data has reserved its own memory. If it counted here, one large message would pause all other publishers. */
+        @Override
+        public int parkedBytes() {
+            return OVERHEAD_BYTES;
+        }
+
+        @Override
+        public boolean isLarge() {
+            return true;
+        }
+
+        @Override
+        public boolean isClientRequest() {
+            return true;
+        }
+
+        @Override
+        public String publisher() {
+            return publication.publisher();
+        }
+
+        @Override
+        public void refuse(Refusal reason) {}
+
+        CommandProto toCommand() {
+            ByteBuf data = requireNonNull(publication.largeData());
+            byte[] bytes = ByteBufUtil.getBytes(data, data.readerIndex() + offset, upload.chunkBytes(offset));
+            return upload.chunk(offset, UnsafeByteOperations.unsafeWrap(bytes));
         }
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.node.raft;
 
 import com.google.protobuf.WireFormat;
 import io.stanchion.gateway.service.Publication;
+import io.stanchion.proto.Upload;
 import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.AppendReply;
@@ -28,8 +29,19 @@ final class PublishRun implements BatchPart {
 
     private int appendBytes;
 
+    /** The fields of the command besides the run. */
+    private final CommandProto others;
+
     PublishRun(String channel) {
         this.channel = channel;
+        this.others = CommandProto.getDefaultInstance();
+    }
+
+    /** A run of one large message. */
+    PublishRun(Publication publication, Upload upload) {
+        this.channel = publication.channel();
+        this.others = CommandProto.newBuilder().setUpload(upload.toProto()).build();
+        add(publication);
     }
 
     void add(Publication publication) {
@@ -44,7 +56,7 @@ final class PublishRun implements BatchPart {
         addPublishers(append);
         head = append.build();
         appendBytes = head.getSerializedSize() + 1 + Varints.size(recordsBytes) + recordsBytes;
-        return 1 + Varints.size(appendBytes) + appendBytes;
+        return 1 + Varints.size(appendBytes) + appendBytes + others.getSerializedSize();
     }
 
     /** A long payload is copied twice on its way into the batch: out of the network buffer when it arrives, and here. */
@@ -61,7 +73,7 @@ final class PublishRun implements BatchPart {
             publication.writeRecord(target, position);
             position += bytes;
         }
-        return position;
+        return others.hasUpload() ? BatchPart.write(others, target, position) : position;
     }
 
     private void addPublishers(AppendProto.Builder append) {

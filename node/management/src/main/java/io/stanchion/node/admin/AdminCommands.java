@@ -60,7 +60,7 @@ public final class AdminCommands {
     /** The log refuses work that has waited 25 s for a leader. That answer is certain, so it is worth waiting for. */
     private static final long ANSWER_SECONDS = 28;
 
-    /** Clients publish messages up to 1 MB. */
+    /** Larger messages need a streaming client. */
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
 
     /** Space for the names that a delivery carries besides the payload. */

@@ -1,5 +1,7 @@
 package io.stanchion.node.admin;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,7 +57,17 @@ final class StoredTimes {
     private long read(Key key) {
         AtomicLong found = new AtomicLong();
         try {
-            messages.read(key.channelId, key.sequence, key.sequence, (read, nanos, record) -> found.set(nanos));
+            messages.read(key.channelId, key.sequence, key.sequence, new MessageReader.ReferenceSink() {
+                @Override
+                public void onMessage(long sequence, long nanos, ByteString record) {
+                    found.set(nanos);
+                }
+
+                @Override
+                public void onLargeMessage(long sequence, long nanos, LargeRecord record) {
+                    found.set(nanos);
+                }
+            });
         } catch (RuntimeException e) {
             // A corrupt message must not hide the rest of the list. The fault is reported when the message is
             // delivered.

@@ -1,8 +1,13 @@
 package io.stanchion.node.server;
 
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.raftsm.store.HeapCheck;
+import java.io.IOException;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /** Compares the heap with the sum of the limits on what clients can make a node keep. {@code deploy/docs/reference/memory.md} lists them. */
 public final class HeapRequirement {
@@ -14,6 +19,9 @@ public final class HeapRequirement {
     /** The limits that are parts of the heap, without {@code max_memory}. */
     private static final double PROPORTIONAL_PART = 23.0 / 64;
 
+    /** Large messages from clients, from the disk, and from other nodes. */
+    private static final double LARGE_MESSAGES_PART = 3.0 / LargeMessageMemory.HEAP_PART;
+
     /** The rest is for the program and the garbage collector. */
     private static final double USABLE_PART = 0.9;
 
@@ -24,21 +32,46 @@ public final class HeapRequirement {
 
     /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all limits at once. */
     public static Optional<String> warning(StreamingConfig streaming, long heapBytes) {
-        if (isEnough(streaming, heapBytes)) {
+        if (isEnough(streaming, heapBytes, 0)) {
             return Optional.empty();
-        }
-        long optionBytes = STEP_BYTES;
-        while (optionBytes < OPTION_BYTES_MAX && !isEnough(streaming, (long) (optionBytes / HeapCheck.XMX_FACTOR))) {
-            optionBytes += STEP_BYTES;
         }
         return Optional.of(
                 "the heap of " + heapBytes / MIB + " MB is too small for clients that reach all memory limits at once;"
-                        + " set STANCHION_HEAP to at least " + optionBytes / MIB
-                        + "m, and give the node 1 GB of memory beyond that");
+                        + remedy(bytes -> isEnough(streaming, bytes, 0)));
     }
 
-    private static boolean isEnough(StreamingConfig streaming, long heapBytes) {
-        double limitBytes = PROPORTIONAL_PART * heapBytes
+    /** Checks {@code max_payload} against the heap of this JVM, see {@link #check(NodeConfig, long)}. */
+    public static void check(NodeConfig config) throws IOException {
+        check(config, HeapCheck.HEAP_BYTES);
+    }
+
+    /**
+     * Checks that the heap holds large messages beside all other limits, if {@code max_payload} allows them.
+     *
+     * @throws IOException with the size that is needed
+     */
+    static void check(NodeConfig config, long heapBytes) throws IOException {
+        int payloadBytes = config.gateway().limits().payloadMaxBytes();
+        LongPredicate isEnough = bytes -> payloadBytes <= bytes / LargeMessageMemory.HEAP_PART
+                && isEnough(config.streaming(), bytes, LARGE_MESSAGES_PART);
+        if (payloadBytes > ChunkedBuffer.SMALL_BYTES_MAX && !isEnough.test(heapBytes)) {
+            throw new IOException("the heap of " + heapBytes / MIB + " MB is too small for a max_payload of "
+                    + payloadBytes + " bytes; lower max_payload, or" + remedy(isEnough));
+        }
+    }
+
+    private static String remedy(LongPredicate isEnough) {
+        long optionBytes = STEP_BYTES;
+        while (optionBytes < OPTION_BYTES_MAX && !isEnough.test((long) (optionBytes / HeapCheck.XMX_FACTOR))) {
+            optionBytes += STEP_BYTES;
+        }
+        return " set STANCHION_HEAP to at least " + optionBytes / MIB
+                + "m, and give the node 1 GB of memory beyond that";
+    }
+
+    /** @param otherPart of the heap that is taken besides the limits that every node has */
+    private static boolean isEnough(StreamingConfig streaming, long heapBytes, double otherPart) {
+        double limitBytes = (PROPORTIONAL_PART + otherPart) * heapBytes
                 + HeapCheck.budgetBytes(streaming.memoryBytesMax(), heapBytes)
                 + streaming.log().parkedBytesMax()
                 + FIXED_BYTES;

@@ -70,6 +70,7 @@ public final class StanchionNode implements AutoCloseable {
     public static StanchionNode start(NodeConfig config, NodeEvents events) throws IOException, InterruptedException {
         CloseStack closeStack = new CloseStack();
         try {
+            HeapRequirement.check(config);
             StanchionNode node = new StanchionNode(config, events, closeStack);
             node.run();
             return node;

@@ -1,7 +1,9 @@
 package io.stanchion.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.config.loader.ConfigLoader;
@@ -33,6 +35,25 @@ class HeapRequirementTest {
         assertThat(HeapRequirement.warning(config(""), 455 * MIB).orElseThrow())
                 .contains("the heap of 455 MB", "set STANCHION_HEAP to at least 704m");
         assertThat(HeapRequirement.warning(config(""), 704 * MIB * 8 / 9)).isEmpty();
+    }
+
+    @Test
+    void shouldRefuseAMaxPayloadThatTheHeapCannotCarry() throws Exception {
+        HeapRequirement.check(withMaxPayload("1MB"), 128 * MIB);
+        HeapRequirement.check(withMaxPayload("32MB"), 1024 * MIB);
+        HeapRequirement.check(withMaxPayload("64MB"), 2048 * MIB);
+
+        assertThatThrownBy(() -> HeapRequirement.check(withMaxPayload("64MB"), 1024 * MIB))
+                .hasMessageContaining("the heap of 1024 MB is too small for a max_payload of 67108864 bytes")
+                .hasMessageContaining("set STANCHION_HEAP to at least 2304m");
+        assertThatThrownBy(() -> HeapRequirement.check(withMaxPayload("2MB"), 512 * MIB))
+                .hasMessageContaining("set STANCHION_HEAP to at least 1024m");
+    }
+
+    private NodeConfig withMaxPayload(String size) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("node.conf"), "max_payload: " + size + "\nstreaming { store: memory }");
+        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load("-c", file.toString())).config();
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.stanchion.proto.command.ChannelLimitsProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.SettingsProto;
+import io.stanchion.raftsm.command.AppendChunk;
+import io.stanchion.raftsm.command.AppendLarge;
 import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.ImportDurable;
 import io.stanchion.raftsm.command.ImportMessages;
@@ -38,8 +40,13 @@ final class BatchValidator {
     }
 
     private static String validate(CommandProto command) {
+        String ofUpload = command.hasUpload() ? AppendLarge.check(command) : "";
+        if (!ofUpload.isEmpty()) {
+            return ofUpload;
+        }
         return switch (command.getCommandCase()) {
             case APPEND -> validate(command.getAppend());
+            case CHUNK -> AppendChunk.check(command.getChunk());
             case ACK -> SequenceRanges.checkPairs(command.getAck().getRangesList());
             case OPEN_SESSION ->
                 command.getOpenSession().getClientId().isEmpty() ? "a session without a client ID" : "";

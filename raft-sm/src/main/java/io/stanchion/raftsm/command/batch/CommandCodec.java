@@ -15,6 +15,8 @@ import io.stanchion.proto.command.SubscribeProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.command.Ack;
 import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.AppendChunk;
+import io.stanchion.raftsm.command.AppendLarge;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;
@@ -60,7 +62,8 @@ final class CommandCodec {
     /** Decodes a command that has passed {@link BatchApplier#check}. */
     static Command decode(CommandProto proto) {
         return switch (proto.getCommandCase()) {
-            case APPEND -> append(proto.getAppend());
+            case APPEND -> withUpload(proto, append(proto.getAppend()));
+            case CHUNK -> AppendChunk.from(proto.getChunk());
             case ACK ->
                 new Ack(
                         proto.getAck().getAckInbox(),
@@ -109,11 +112,15 @@ final class CommandCodec {
             case REPORT_DIGEST -> report(proto.getReportDigest());
             case AWAIT_IMPORT -> new AwaitImport();
             case END_IMPORT -> new EndImport();
-            case IMPORT_MESSAGES -> ImportMessages.from(proto.getImportMessages());
+            case IMPORT_MESSAGES -> withUpload(proto, ImportMessages.from(proto.getImportMessages()));
             case IMPORT_DURABLE -> ImportDurable.from(proto.getImportDurable());
             case COMMAND_NOT_SET ->
                 throw new IllegalStateException("a command in the log that this version does not know");
         };
+    }
+
+    private static <M extends Command & AppendLarge.Message> Command withUpload(CommandProto proto, M message) {
+        return proto.hasUpload() ? new AppendLarge(proto.getUpload(), message) : message;
     }
 
     private static PurgeChannel purgeChannel(PurgeChannelProto proto) {

@@ -14,10 +14,20 @@ public final class ChangeLog {
     private final Fingerprint fingerprint = new Fingerprint();
     private final RollingDigest digest = new RollingDigest(fingerprint);
     private final MemoryBudget budget = new MemoryBudget();
+    private final LargeMessages largeMessages = new LargeMessages(this);
+    private final List<Changes.PutRun> chunks = new ArrayList<>();
 
     /** Every row is charged to it. */
     public MemoryBudget budget() {
         return budget;
+    }
+
+    public LargeMessages largeMessages() {
+        return largeMessages;
+    }
+
+    void list(Changes.PutRun chunk) {
+        chunks.add(chunk);
     }
 
     void list(StoredRow row) {
@@ -54,7 +64,8 @@ public final class ChangeLog {
 
     /** Only the messages; their channels' rows stay listed. */
     public List<Changes.PutRun> drainRuns() {
-        List<Changes.PutRun> runs = new ArrayList<>();
+        List<Changes.PutRun> runs = new ArrayList<>(chunks);
+        chunks.clear();
         appended.forEach(channel -> channel.drainTo(runs));
         appended.clear();
         return runs;

@@ -20,11 +20,18 @@ public final class ChannelRuns {
         this.channelId = channelId;
     }
 
-    public void append(long first, int count, long timestampNanos, ByteString records) {
+    /** Returns the bytes that the run counts for, which include the chunks of a large message. */
+    public int append(long first, int count, long timestampNanos, ByteString records) {
         if (waiting.isEmpty()) {
             changeLog.list(this);
         }
         waiting.add(new PutRun(channelId, first, count, timestampNanos, records));
+        return records.size() + (count == 1 ? changeLog.largeMessages().onStored(channelId, first, records) : 0);
+    }
+
+    /** The channel has deleted its messages below {@code first}. */
+    public void onTrimmed(long first) {
+        changeLog.largeMessages().onTrimmed(channelId, first);
     }
 
     void drainTo(List<PutRun> runs) {
@@ -39,7 +46,8 @@ public final class ChannelRuns {
             throw new IllegalStateException(
                     "channel " + channelId + ": no run holds " + sequence + ", the next is " + run);
         }
-        return run;
+        int dataBytes = changeLog.largeMessages().bytesAt(channelId, run.first());
+        return dataBytes == 0 ? run : new Run(run.first(), 1, run.timestampNanos(), run.bytes() + dataBytes);
     }
 
     /** The first run at or after {@code from} that is not older than {@code timestampNanos}. */

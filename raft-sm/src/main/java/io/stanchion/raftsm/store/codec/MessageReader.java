@@ -1,6 +1,9 @@
 package io.stanchion.raftsm.store.codec;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeRecord;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** Reads stored messages, from memory when they are recent. Thread-safe. */
 public interface MessageReader {
@@ -22,6 +25,26 @@ public interface MessageReader {
      * @throws CorruptMessageException if a stored run fails its checksum
      */
     default void preload(long channelId, long first, long last) {}
+
+    /**
+     * Reads the data of a large message from the disk, chunk by chunk.
+     *
+     * @return false if the message was deleted meanwhile, so that chunks are missing
+     * @throws CorruptMessageException if a chunk fails its checksum
+     */
+    default boolean readData(LargeRecord message, Consumer<ByteString> chunks) {
+        AtomicInteger missing = new AtomicInteger(message.dataBytes());
+        read(message.dataId(), 1, Long.MAX_VALUE, (number, timestampNanos, chunk) -> {
+            missing.addAndGet(-chunk.size());
+            chunks.accept(chunk);
+        });
+        return missing.get() == 0;
+    }
+
+    /** Gets a large message as a reference, so that its data is not read. Any other sink gets the whole message, up to 64 MB. */
+    interface ReferenceSink extends Sink {
+        void onLargeMessage(long sequence, long timestampNanos, LargeRecord record);
+    }
 
     @FunctionalInterface
     interface Sink {

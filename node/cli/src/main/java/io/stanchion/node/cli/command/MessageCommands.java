@@ -42,7 +42,9 @@ final class MessageCommands {
                 "%d  %s  %s%n",
                 message.getSequence(),
                 TIME.format(Instant.ofEpochMilli(message.getTimeMillis())),
-                text(message.getData()));
+                message.getData().size() < message.getSize()
+                        ? message.getSize() + " bytes, which is too large to show"
+                        : text(message.getData()));
         if (!message.getReply().isEmpty()) {
             out.println("    reply: " + text(message.getReplyBytes()));
         }

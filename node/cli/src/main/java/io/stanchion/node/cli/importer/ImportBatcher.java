@@ -1,7 +1,15 @@
 package io.stanchion.node.cli.importer;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.stan.MsgProto;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +44,47 @@ public final class ImportBatcher implements AutoCloseable {
         this.log = log;
     }
 
-    /** @param weight how much work the command is, in messages */
+    /**
+     * Adds a command. The data of a large message, which is alone in its command, goes ahead in chunks.
+     *
+     * @param weight how much work the command is, in messages
+     */
     public void add(CommandProto command, int weight, Consumer<ReplyProto> onReply)
+            throws IOException, InterruptedException {
+        ImportMessagesProto messages = command.getImportMessages();
+        boolean mayBeLarge =
+                messages.getTimestampsCount() == 1 && messages.getRecords().size() > LargeRecord.INLINE_BYTES_MAX;
+        collect(mayBeLarge ? upload(command) : command, weight, onReply);
+    }
+
+    /** Adds the chunks of a large message, and returns the command without the data. */
+    private CommandProto upload(CommandProto command) throws IOException, InterruptedException {
+        ByteString record = Records.first(command.getImportMessages().getRecords());
+        CodedInputStream in = record.newCodedInput();
+        int dataField = 0;
+        int tag = in.readTag();
+        if (WireFormat.getTagFieldNumber(tag) == MsgProto.REPLY_FIELD_NUMBER) {
+            in.skipField(tag);
+            dataField = in.getTotalBytesRead();
+            tag = in.readTag();
+        }
+        int dataBytes = tag == 0 ? 0 : in.readRawVarint32();
+        if (dataBytes <= LargeRecord.INLINE_BYTES_MAX) {
+            return command;
+        }
+        ByteString data = record.substring(in.getTotalBytesRead());
+        Upload upload = Upload.of(dataBytes);
+        for (int offset = 0; offset < dataBytes; offset += Upload.CHUNK_BYTES) {
+            collect(upload.chunk(offset, data.substring(offset, offset + upload.chunkBytes(offset))), 1, reply -> {});
+        }
+        return CommandProto.newBuilder()
+                .setImportMessages(
+                        command.getImportMessages().toBuilder().setRecords(Records.of(record.substring(0, dataField))))
+                .setUpload(upload.toProto())
+                .build();
+    }
+
+    private void collect(CommandProto command, int weight, Consumer<ReplyProto> onReply)
             throws IOException, InterruptedException {
         int size = command.getSerializedSize();
         if (bytes > 0 && bytes + size > BYTES_MAX) {

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.importer;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
@@ -10,6 +11,7 @@ import io.stanchion.proto.admin.PeekRequest;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.raftsm.model.ConsumerName;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,6 +57,32 @@ public final class TargetReader {
                 .setChannel(about(channel).getChannel())
                 .setFrom(from)
                 .setCount(PAGE_MESSAGES);
+        List<io.stanchion.proto.admin.StoredMessage> messages = new ArrayList<>();
+        for (var message : peek(peek)) {
+            messages.add(completed(message, peek));
+            if (message.getData().size() < message.getSize()) {
+                break; // one large message at a time
+            }
+        }
+        return messages;
+    }
+
+    /** Reads the rest of a large message. It stays incomplete if it is deleted meanwhile. */
+    private io.stanchion.proto.admin.StoredMessage completed(
+            io.stanchion.proto.admin.StoredMessage message, PeekRequest.Builder peek) throws IOException {
+        ByteString data = message.getData();
+        while (data.size() < message.getSize()) {
+            var parts =
+                    peek(peek.clone().setFrom(message.getSequence()).setCount(1).setOffset(data.size()));
+            if (parts.isEmpty() || parts.get(0).getSequence() != message.getSequence()) {
+                break;
+            }
+            data = data.concat(parts.get(0).getData());
+        }
+        return message.toBuilder().setData(data).build();
+    }
+
+    private List<io.stanchion.proto.admin.StoredMessage> peek(PeekRequest.Builder peek) throws IOException {
         return accepted(cluster.ask(AdminRequest.newBuilder().setPeek(peek))).getMessagesList();
     }
 

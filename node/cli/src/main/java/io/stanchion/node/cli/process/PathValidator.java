@@ -7,13 +7,14 @@ import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
+import io.stanchion.node.server.HeapRequirement;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks the directories and files that a configuration names, for {@code -t}. It changes nothing, and a running node is not disturbed. */
+/** Checks the directories and files that a configuration names, and the heap that it needs, for {@code -t}. It changes nothing, and a running node is not disturbed. */
 public final class PathValidator {
     private PathValidator() {}
 
@@ -26,6 +27,7 @@ public final class PathValidator {
         List<String> problems = new ArrayList<>();
         for (Check check : List.<Check>of(
                 () -> LogSetup.check(config.log()),
+                () -> HeapRequirement.check(config),
                 () -> ProcessFiles.checkDirectories(config.files()),
                 () -> checkData(config),
                 () -> checkTls(config.gateway().tls(), "tls"),

@@ -6,7 +6,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.Records;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.ExhaustedMessage;
 import java.io.IOException;
@@ -63,13 +65,23 @@ public final class DeadLetterRecord {
         }
     }
 
+    /** The same for a large message. The letter refers to the chunks of the message. */
+    public static ByteString of(
+            ExhaustedMessage message, String clientId, long timestampNanos, LargeRecord original, long bytesMax) {
+        ByteString withoutData =
+                of(message, clientId, timestampNanos, original.reply(), bytesMax - original.dataBytes());
+        return withoutData.isEmpty()
+                ? withoutData
+                : new LargeRecord(original.dataId(), original.dataBytes(), Records.first(withoutData)).toRun();
+    }
+
     /** The reply subject, which may be long, is the first name that is left out. */
     private static ByteString record(
             ExhaustedMessage message, long timestampNanos, Map<String, String> names, ByteString data, long bytesMax)
             throws IOException {
         Deque<String> keys = new ArrayDeque<>(names.keySet());
         ByteString origin = ByteString.copyFromUtf8(origin(message, timestampNanos, names));
-        while (origin.size() + (long) data.size() > bytesMax) {
+        while (origin.size() + (long) data.size() > bytesMax || origin.size() > LargeRecord.INLINE_BYTES_MAX) {
             if (keys.isEmpty()) {
                 return ByteString.EMPTY;
             }

@@ -5,10 +5,12 @@ import com.google.protobuf.MessageLite;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.PeerAddress;
@@ -69,6 +71,7 @@ public final class MeshLink implements AutoCloseable {
     private final MessageCount received = new MessageCount();
 
     // Owned by the loop
+    private final OutgoingLargeMessages large = new OutgoingLargeMessages();
     private @Nullable Stream stream;
     private long retryMillis = RETRY_MILLIS_MIN;
     private boolean closed;
@@ -164,7 +167,13 @@ public final class MeshLink implements AutoCloseable {
     /** See {@link Peer#forward}. */
     void forward(String account, Message message, List<Subject> queueGroups) {
         LinkQueue open = queue;
-        if (open != null) {
+        if (open != null && ChunkedBuffer.isChunked(message.content())) {
+            RoutedMessage header =
+                    RoutedMessages.header(account, message, queueGroups).build();
+            ByteBuf content = message.content().retainedSlice();
+            sent.addLarge(content.readableBytes());
+            run(() -> offer(open, header, content));
+        } else if (open != null) {
             RoutedMessage routed = RoutedMessages.of(account, message, queueGroups);
             sent.add(routed);
             enqueue(open, routed);
@@ -252,11 +261,36 @@ public final class MeshLink implements AutoCloseable {
         drain();
     }
 
+    private void offer(LinkQueue open, RoutedMessage header, ByteBuf content) {
+        if (open == queue) {
+            enqueue(open, large.offer(header, content));
+        } else {
+            content.release();
+        }
+    }
+
+    private void onReply(Stream answered, MeshReply reply) {
+        if (reply.hasHello()) {
+            onHello(answered);
+        } else if (answered == stream && reply.hasAccepted()) {
+            large.onAccepted(reply.getAccepted());
+            drain();
+        } else if (answered == stream) {
+            large.onDeclined(reply.getDeclined());
+        }
+    }
+
+    /** Frames of the queue alternate with chunks of large messages, so that neither waits for long. */
     private void drain() {
         drainScheduled.set(false);
         LinkQueue open = queue;
-        while (stream != null && open != null && stream.isReady() && !open.isEmpty()) {
-            stream.send(nextFrame(open));
+        while (stream != null && open != null && stream.isReady() && (!open.isEmpty() || large.hasChunk())) {
+            if (!open.isEmpty()) {
+                stream.send(nextFrame(open));
+            }
+            if (large.hasChunk()) {
+                stream.send(large.nextChunk());
+            }
         }
     }
 
@@ -312,6 +346,7 @@ public final class MeshLink implements AutoCloseable {
             return;
         }
         stream = null;
+        large.clear();
         if (queue != null && !closed) {
             log.info("lost peer node={} reason={}", nodeId, why);
         }
@@ -398,7 +433,7 @@ public final class MeshLink implements AutoCloseable {
 
         @Override
         public void onNext(MeshReply reply) {
-            run(() -> onHello(this));
+            run(() -> onReply(this, reply));
         }
 
         @Override

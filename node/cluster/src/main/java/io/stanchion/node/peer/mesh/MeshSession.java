@@ -1,6 +1,7 @@
 package io.stanchion.node.peer.mesh;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
@@ -22,11 +23,36 @@ import org.jspecify.annotations.Nullable;
 public final class MeshSession implements StreamObserver<MeshFrame> {
     private final PeerMesh mesh;
     private final StreamObserver<MeshReply> answers;
+    private final IncomingLargeMessages large;
     private @Nullable MeshLink caller;
+
+    /** Guarded by {@link #answers}, which other threads use when memory for a large message has become free. */
+    private boolean isAnswering = true;
 
     public MeshSession(PeerMesh mesh, StreamObserver<MeshReply> answers) {
         this.mesh = mesh;
         this.answers = answers;
+        this.large = new IncomingLargeMessages(mesh.largeMessages(), this::answer);
+    }
+
+    private void answer(MeshReply reply) {
+        synchronized (answers) {
+            try {
+                if (isAnswering) {
+                    answers.onNext(reply);
+                }
+            } catch (StatusRuntimeException e) {
+                isAnswering = false; // the peer has canceled the stream, and onError follows
+            }
+        }
+    }
+
+    /** gRPC does not report the end of a stream that this side has ended. */
+    private void stopAnswering() {
+        synchronized (answers) {
+            isAnswering = false;
+        }
+        large.close();
     }
 
     @Override
@@ -45,17 +71,19 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
         caller = null;
         String objection = mesh.rejectionReason(hello);
         if (!objection.isEmpty()) {
+            stopAnswering();
             answers.onError(
                     Status.FAILED_PRECONDITION.withDescription(objection).asRuntimeException());
             return;
         }
         caller = mesh.onCaller(this, hello);
         mesh.clocks().heard(hello.getNodeId(), hello.getWallNanos());
-        answers.onNext(MeshReply.newBuilder().setHello(mesh.self().hello()).build());
+        answer(MeshReply.newBuilder().setHello(mesh.self().hello()).build());
     }
 
     /** Ends the stream. The peer is notified and may connect again. */
     void disconnect() {
+        stopAnswering();
         answers.onError(Status.UNAVAILABLE
                 .withDescription("the group of nodes has changed")
                 .asRuntimeException());
@@ -78,6 +106,9 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
                     }
                 }
             }
+            case LARGE_OFFER -> large.onOffer(frame.getLargeOffer());
+            case LARGE_CHUNK ->
+                large.onChunk(frame.getLargeChunk(), (header, content) -> deliverLarge(from, header, content));
             case KEEP_ALIVE ->
                 mesh.clocks().heard(from.nodeId(), frame.getKeepAlive().getWallNanos());
             case CLIENT_URLS -> mesh.onClientUrls(this, from, LocalIdentity.addresses(frame.getClientUrls()));
@@ -85,6 +116,13 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
             default -> {
                 // a frame of a later version
             }
+        }
+    }
+
+    private void deliverLarge(MeshLink from, RoutedMessage header, ByteBuf content) {
+        if (mesh.isCurrent(this, from)) {
+            from.received().addLarge(content.readableBytes());
+            deliver(header, content);
         }
     }
 
@@ -134,11 +172,13 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
 
     @Override
     public void onError(Throwable failure) {
+        stopAnswering();
         onEnd();
     }
 
     @Override
     public void onCompleted() {
+        stopAnswering();
         onEnd();
         answers.onCompleted();
     }

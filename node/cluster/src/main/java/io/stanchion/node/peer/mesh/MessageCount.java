@@ -14,6 +14,11 @@ final class MessageCount {
         bytes.add(message.getContent().size());
     }
 
+    void addLarge(int contentBytes) {
+        messages.increment();
+        bytes.add(contentBytes);
+    }
+
     PeerStatus.Count get() {
         return new PeerStatus.Count(messages.sum(), bytes.sum());
     }

@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.peer.LocalIdentity;
@@ -59,6 +60,7 @@ public final class PeerMesh implements AutoCloseable {
     private final Set<String> stopped = ConcurrentHashMap.newKeySet();
 
     private final PeerClocks clocks = new PeerClocks(System::nanoTime);
+    private final LargeMessageMemory largeMessages = new LargeMessageMemory();
     private final Lock telling = new ReentrantLock();
     private final Lock announcing = new ReentrantLock();
 
@@ -412,5 +414,10 @@ public final class PeerMesh implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** For the large messages that other nodes send. */
+    LargeMessageMemory largeMessages() {
+        return largeMessages;
     }
 }

@@ -44,11 +44,17 @@ final class RoutedMessages {
     }
 
     static RoutedMessage of(String account, Message message, List<Subject> queueGroups) {
+        return header(account, message, queueGroups)
+                .setContent(bytes(message.content()))
+                .build();
+    }
+
+    /** All but the content. */
+    static RoutedMessage.Builder header(String account, Message message, List<Subject> queueGroups) {
         RoutedMessage.Builder routed = RoutedMessage.newBuilder()
                 .setSubject(AnnouncedInterest.bytes(message.subject()))
                 .setHeaderBytes(message.headerBytes())
-                .setByClient(message.sender() != null)
-                .setContent(bytes(message.content()));
+                .setByClient(message.sender() != null);
         if (!account.equals(Account.GLOBAL)) {
             routed.setAccount(account);
         }
@@ -72,7 +78,7 @@ final class RoutedMessages {
         for (Subject group : queueGroups) {
             routed.addQueueGroups(AnnouncedInterest.bytes(group));
         }
-        return routed.build();
+        return routed;
     }
 
     /** The other node names the user in its audit log, and checks who sends to an inbox. Other messages save the bytes. */

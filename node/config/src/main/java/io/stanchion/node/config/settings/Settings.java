@@ -151,7 +151,7 @@ public final class Settings {
             "length of a protocol line");
     // A message has to fit into one entry of the Raft log.
     public static final Setting<Long> MAX_PAYLOAD =
-            top(ReloadScope.CLIENTS, "max_payload", ValueTypes.size(1, 1 * MIB), 1 * MIB, "size of a message");
+            top(ReloadScope.CLIENTS, "max_payload", ValueTypes.size(1, 64 * MIB), 1 * MIB, "size of a message");
     public static final Setting<Long> MAX_PENDING =
             top("max_pending", ValueTypes.size(1, Long.MAX_VALUE), 64 * MIB, "bytes that wait for one client");
     public static final Setting<Duration> WRITE_DEADLINE = top(

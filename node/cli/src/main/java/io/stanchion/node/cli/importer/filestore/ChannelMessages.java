@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.importer.filestore;
 
 import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.proto.LargeRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * messages would get sequences that the old server has used.
  */
 public final class ChannelMessages implements Closeable {
-    /** The largest message that fits into a Raft log entry. Stanchion accepts no larger message from its clients either. */
-    public static final int MESSAGE_BYTES_MAX = 1 << 20;
+    /** The most data that a message can have, whatever {@code max_payload} of the cluster is. */
+    public static final int MESSAGE_BYTES_MAX = LargeRecord.DATA_BYTES_MAX;
 
     private final Path directory;
     private final List<SliceReader> copies;
@@ -125,7 +126,7 @@ public final class ChannelMessages implements Closeable {
         isInGap = false;
         if (found.data().length > MESSAGE_BYTES_MAX) {
             String size = "message " + next + " has " + found.data().length
-                    + " bytes, and Stanchion stores messages up to 1 MB";
+                    + " bytes, and Stanchion stores messages up to 64 MB";
             options.skipOrThrow(new CorruptFileException(directory, size), notes);
             return step(replacement());
         }

@@ -11,8 +11,8 @@ import java.util.zip.CRC32;
  * window of the file is in memory at a time.
  */
 final class RecordSearch {
-    /** The longest message that can be moved, with its subject and the like. */
-    private static final int RECORD_BYTES_MAX = ChannelMessages.MESSAGE_BYTES_MAX + (1 << 16);
+    /** Larger records are not looked for, because random bytes would often pass for their length, and each would cost a checksum. */
+    private static final int RECORD_BYTES_MAX = (1 << 20) + (1 << 16);
 
     /** Most corrupt regions are small. */
     private static final int NEAR_BYTES = 1 << 16;

@@ -163,7 +163,7 @@ final class ChannelCopy {
     private boolean isReady(StoredMessage message) {
         if (message.data().length > ChannelMessages.MESSAGE_BYTES_MAX) {
             fail("message " + message.sequence() + " has " + message.data().length
-                    + " bytes, and Stanchion stores messages up to 1 MB; the channel ends before it");
+                    + " bytes, and Stanchion stores messages up to 64 MB; the channel ends before it");
             return false;
         }
         long aheadNanos = message.timestampNanos() - TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());

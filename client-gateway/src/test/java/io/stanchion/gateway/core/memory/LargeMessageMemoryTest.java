@@ -1,0 +1,81 @@
+package io.stanchion.gateway.core.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.gateway.core.memory.LargeMessageMemory.Reservation;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LargeMessageMemoryTest {
+    private final LargeMessageMemory memory = new LargeMessageMemory(100);
+    private final List<String> granted = new ArrayList<>();
+
+    private Reservation reserve(String account, String user, int bytes) {
+        return memory.reserve(ClientMemory.Owner.of(account, user, 0), bytes, reservation -> granted.add(user));
+    }
+
+    @Test
+    void shouldAdmitAMessageThatExceedsTheMemoryAlone() {
+        Reservation small = reserve("", "small", 10);
+        Reservation huge = reserve("", "huge", 500);
+        reserve("", "later", 10);
+        assertThat(granted).containsExactly("small");
+
+        small.release();
+        assertThat(granted).containsExactly("small", "huge");
+        huge.release();
+        assertThat(granted).containsExactly("small", "huge", "later");
+    }
+
+    @Test
+    void shouldLeaveHalfOfTheMemoryToOtherUsers() {
+        for (int i = 0; i < 5; i++) {
+            reserve("", "greedy", 20);
+        }
+        reserve("", "other", 50);
+
+        assertThat(granted).containsExactly("greedy", "greedy", "other");
+    }
+
+    @Test
+    void shouldLetUsersTakeTurns() {
+        Reservation first = reserve("", "greedy", 100);
+        Reservation second = reserve("", "greedy", 100);
+        reserve("", "greedy", 100);
+        reserve("", "other", 100);
+        first.release();
+        second.release();
+
+        assertThat(granted).containsExactly("greedy", "greedy", "other");
+    }
+
+    @Test
+    void shouldPreferTheAccountThatHoldsLeast() {
+        reserve("A", "a1", 50);
+        Reservation second = reserve("A", "a2", 50);
+        reserve("A", "a3", 50);
+        reserve("B", "b1", 50);
+        second.release();
+
+        assertThat(granted).containsExactly("a1", "a2", "b1");
+    }
+
+    @Test
+    void shouldReturnMemoryOnceAndForgetAWaiterThatLeaves() {
+        Reservation first = reserve("", "first", 100);
+        reserve("", "gone", 100).release();
+        reserve("", "second", 100);
+        reserve("", "third", 100);
+        first.release();
+        first.release();
+
+        assertThat(granted).containsExactly("first", "second");
+    }
+
+    @Test
+    void shouldNameTheHeapForAMessageThatCannotBeHeld() {
+        assertThat(LargeMessageMemory.problem(2 << 20)).isEmpty();
+        assertThat(LargeMessageMemory.problem(Integer.MAX_VALUE)).contains("set STANCHION_HEAP to 65536m");
+    }
+}

@@ -1,0 +1,61 @@
+package io.stanchion.raftsm.command;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.UploadProto;
+import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.command.apply.ApplyContext;
+import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.row.ChunkedData;
+
+/**
+ * Ends an upload, and stores a message with its data. The message gets its sequence now, so it is stored completely or not at all.
+ *
+ * @param message stores one message without data. Its record is replaced by a {@link LargeRecord}
+ */
+public record AppendLarge(UploadProto upload, Message message) implements Command {
+    /** A command that can store a large message. */
+    public sealed interface Message permits Append, ImportMessages {
+        ByteString records();
+
+        /** The same command with other records. */
+        Command with(ByteString records);
+
+        /** Who is charged for the memory that the message takes. */
+        Owner owner(MachineState state);
+    }
+
+    public static String check(CommandProto proto) {
+        ByteString records = proto.hasAppend()
+                ? proto.getAppend().getRecords()
+                : proto.getImportMessages().getRecords();
+        return Records.count(records) == 1 ? "" : "an upload for anything but one message";
+    }
+
+    @Override
+    public Outcome apply(ApplyContext context, MachineState state) {
+        Outcome outcome = store(context, state);
+        state.largeMessages().endUpload(upload.getNumber());
+        return outcome;
+    }
+
+    private Outcome store(ApplyContext context, MachineState state) {
+        ChunkedData data = state.largeMessages().upload(upload.getNumber());
+        if (data == null || data.bytes() != upload.getBytes()) {
+            return Outcome.refused(Refusal.Code.OVERLOADED); // the proposer gave up on a chunk that had waited too long
+        }
+        Owner owner = message.owner(state);
+        Refusal refusal = state.budget().refusal(owner, MemoryCost.ofLargeMessage(owner.user()));
+        if (refusal != null) {
+            return Outcome.refused(refusal);
+        }
+        data.chargeTo(owner);
+        LargeRecord record = new LargeRecord(data.id(), data.bytes(), Records.first(message.records()));
+        return message.with(record.toRun()).apply(context, state);
+    }
+}

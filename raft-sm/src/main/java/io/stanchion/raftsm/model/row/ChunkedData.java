@@ -1,0 +1,152 @@
+package io.stanchion.raftsm.model.row;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.record.ChunkedDataRecord;
+import io.stanchion.raftsm.budget.Charge;
+import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.budget.Owner;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+
+/** The data of a large message. The store has its chunks as runs under {@link #id}, and deletes them with this row. */
+public final class ChunkedData extends StoredRow {
+    private static final ByteString KEY_PREFIX = ByteString.copyFromUtf8("chunks.");
+
+    private final ChangeLog changeLog;
+    private final long id;
+    private final long upload;
+    private final Charge charge;
+
+    /** The message and its dead letters. Empty until the upload has ended. */
+    private final TreeSet<LargeMessages.Place> messages = new TreeSet<>();
+
+    private int chunks;
+    private int bytes;
+    private long chain;
+    private long writtenNanos;
+
+    ChunkedData(ChangeLog changeLog, long id, ChunkedDataRecord stored) {
+        super(changeLog);
+        this.changeLog = changeLog;
+        this.id = id;
+        upload = stored.getUpload();
+        chunks = stored.getChunks();
+        bytes = stored.getBytes();
+        chain = stored.getChain();
+        writtenNanos = stored.getWrittenNanos();
+        charge = budget().newCharge(new Owner(stored.getAccount(), stored.getUser(), stored.getSource()));
+        for (int i = 0; i + 1 < stored.getMessagesCount(); i += 2) {
+            messages.add(new LargeMessages.Place(stored.getMessages(i), stored.getMessages(i + 1)));
+        }
+        updateCharge();
+    }
+
+    /** Whether this key of the table {@link Changes.Table#META} belongs to such a row. */
+    public static boolean isKey(ByteString key) {
+        return key.startsWith(KEY_PREFIX);
+    }
+
+    static long idOf(ByteString key) {
+        return key.substring(KEY_PREFIX.size()).asReadOnlyByteBuffer().getLong();
+    }
+
+    public long id() {
+        return id;
+    }
+
+    public int chunks() {
+        return chunks;
+    }
+
+    /** The size of all chunks together. */
+    public int bytes() {
+        return bytes;
+    }
+
+    long upload() {
+        return upload;
+    }
+
+    long writtenNanos() {
+        return writtenNanos;
+    }
+
+    /** Who is charged for each message that has this data. */
+    public Owner owner() {
+        return charge.owner();
+    }
+
+    public void chargeTo(Owner owner) {
+        charge.transfer(owner);
+        changed();
+    }
+
+    /** Stores the next chunk. */
+    public void append(ByteString chunk, long nowNanos) {
+        chunks++;
+        bytes += chunk.size();
+        chain = fingerprint().next(chain, chunks, 1, nowNanos, chunk);
+        writtenNanos = nowNanos;
+        changeLog.list(new Changes.PutRun(id, chunks, 1, nowNanos, Records.of(chunk)));
+        changed();
+    }
+
+    Collection<LargeMessages.Place> messages() {
+        return messages;
+    }
+
+    void add(LargeMessages.Place message) {
+        messages.add(message);
+        updateCharge();
+        changed();
+    }
+
+    void remove(LargeMessages.Place message) {
+        messages.remove(message);
+        updateCharge();
+        changed();
+    }
+
+    private void updateCharge() {
+        charge.set(messages.size() * MemoryCost.ofLargeMessage(owner().user()));
+    }
+
+    @Override
+    protected void closeCharges() {
+        charge.close();
+    }
+
+    @Override
+    protected void drainTrims(List<Changes.Trim> trims) {
+        if (isDeleted()) {
+            trims.add(new Changes.Trim(id, Long.MAX_VALUE));
+        }
+    }
+
+    @Override
+    protected Changes.Table table() {
+        return Changes.Table.META;
+    }
+
+    @Override
+    protected ByteString key() {
+        return KEY_PREFIX.concat(RowKeys.of(id));
+    }
+
+    @Override
+    protected ByteString value() {
+        ChunkedDataRecord.Builder row = ChunkedDataRecord.newBuilder()
+                .setChunks(chunks)
+                .setBytes(bytes)
+                .setChain(chain)
+                .setUpload(upload)
+                .setWrittenNanos(writtenNanos)
+                .setAccount(owner().account())
+                .setUser(owner().user())
+                .setSource(owner().source());
+        messages.forEach(message -> row.addMessages(message.channelId()).addMessages(message.sequence()));
+        return row.build().toByteString();
+    }
+}
