@@ -6,6 +6,7 @@ import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
 import io.stanchion.node.storage.IncarnationCounter;
 import io.stanchion.proto.Refusals;
+import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -199,7 +200,17 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
             item.refuse(OVERLOADED);
             return;
         }
-        if (memoryBytesAfter(item.bytes()) > settings.parkedBytesMax()) {
+        if (item instanceof ProposalItem.Publish publish && publish.upload() != null) {
+            Upload upload = publish.upload();
+            for (int offset = 0; offset < upload.bytes(); offset += Upload.CHUNK_BYTES) {
+                park(new ProposalItem.Chunk(publish.publication(), upload, offset, item.queuedNanos()));
+            }
+        }
+        park(item);
+    }
+
+    private void park(ProposalItem item) {
+        if (memoryBytesAfter(item.parkedBytes()) > settings.parkedBytesMax()) {
             saturated.set(true);
             release(0); // all work may have been done meanwhile, and no later event would release the sockets
         }
@@ -418,7 +429,7 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
                 send(); // the next batch is sent while this one's publishers are answered
             }
             oldest.complete();
-            release(oldest.bytes());
+            release(oldest.parkedBytes());
             any = true;
         }
         if (any) {
@@ -458,7 +469,7 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
             Refusal.Code outage = item.isClientRequest() ? admission.publishRefusal() : Refusal.Code.NONE;
             Refusal otherwise = isLeaderWorking && item.isClientRequest() ? OVERLOADED : NO_LEADER;
             item.refuse(outage == Refusal.Code.NONE ? otherwise : Refusals.of(outage));
-            release(item.bytes());
+            release(item.parkedBytes());
         }
     }
 
