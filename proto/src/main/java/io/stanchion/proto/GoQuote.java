@@ -3,7 +3,7 @@ package io.stanchion.proto;
 import java.util.Locale;
 
 /** Quotes a string as Go's {@code %q} does. The result must not depend on the Unicode version of the JDK, because nodes compare replies. */
-final class GoQuote {
+public final class GoQuote {
     /** Ranges of characters that are invisible or undefined: the first and the last of each. */
     private static final String UNPRINTABLE =
             "\u0000\u001f\u007f\u00a0\u00ad\u00ad\u0600\u0605\u061c\u061c\u06dd\u06dd\u070f\u070f"
@@ -12,7 +12,7 @@ final class GoQuote {
 
     private GoQuote() {}
 
-    static String quote(String text) {
+    public static String quote(String text) {
         StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
         text.chars().forEach(c -> {
             switch (c) {

@@ -42,6 +42,8 @@ public final class StanErrors {
             case OVERTAKEN -> OVERTAKEN;
             case INVALID_CHANNEL -> "stan: invalid subject";
             case UNKNOWN_CHANNEL -> "stan: unknown channel";
+            case NOT_IN_PARTITION ->
+                "stan: the channel is not in this partition; add it to store_limits.channels, or use its partition";
             case TOO_MANY_CHANNELS -> "too many channels";
             case CHANNEL_CASE_CLASH ->
                 "rejecting channel " + GoQuote.quote(refusal.getArguments(0)) + " because channel "

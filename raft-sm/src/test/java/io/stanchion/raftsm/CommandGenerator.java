@@ -223,7 +223,8 @@ final class CommandGenerator {
                 random.nextInt(1, 6),
                 random.nextBoolean(),
                 random.nextBoolean(),
-                random.nextInt(3) * 40_000L);
+                random.nextInt(3) * 40_000L,
+                false);
         return new Configure(settings, random.nextInt(5));
     }
 

@@ -196,7 +196,8 @@ final class Script {
                 (int) number(options, "fail-count", 10),
                 options.containsKey("replace-durable"),
                 options.containsKey("ack-wait-millis"),
-                number(options, "max-memory", 0));
+                number(options, "max-memory", 0),
+                options.containsKey("partitioning"));
         return new Configure(settings, number(options, "of-term", 0));
     }
 

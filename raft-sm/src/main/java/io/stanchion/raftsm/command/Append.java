@@ -62,7 +62,7 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
 
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
-        Channel target = state.channel(channel);
+        Channel target = state.settings().serves(channel) ? state.channel(channel) : null;
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         AppendReply.Builder refused = AppendReply.newBuilder();
         int stored = 0;

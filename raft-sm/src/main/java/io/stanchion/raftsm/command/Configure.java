@@ -21,8 +21,21 @@ public record Configure(ReplicatedSettings settings, long term) implements Comma
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (!settings.equals(state.settings())) {
             state.configure(settings, out);
+            closeSessionsOutsideOfPartition(state, out);
         }
         state.enforceLimits(out);
         return Outcome.of(out);
+    }
+
+    /** The protocol cannot tell a client that one subscription has ended. It notices the end of its session, and subscribes again. */
+    private void closeSessionsOutsideOfPartition(MachineState state, EffectCollector out) {
+        if (settings.partitioning()) {
+            state.sessionTable().all().stream()
+                    .filter(session -> session.subscriptions().stream()
+                            .anyMatch(subscription ->
+                                    !settings.serves(subscription.channel().name())))
+                    .toList()
+                    .forEach(session -> state.closeSession(session, out));
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.model;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
+import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import java.util.Collection;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -58,13 +59,14 @@ public final class Channels {
     }
 
     /**
-     * Returns why a channel of this name cannot be created; null if it exists or can be created.
-     *
-     * @param maxChannels in one account, so that no account can use up the channels of another one; 0 is unlimited
+     * Returns why a channel of this name cannot be used; null if it exists or can be created. The number of channels is limited for each
+     * account, so that no account can use up the channels of another one.
      */
     @Nullable
-    Refusal refusal(String name, long maxChannels) {
-        if (byName.containsKey(name)) {
+    Refusal refusal(String name, ReplicatedSettings settings) {
+        if (!settings.serves(name)) {
+            return Refusals.of(Refusal.Code.NOT_IN_PARTITION);
+        } else if (byName.containsKey(name)) {
             return null;
         }
         Channel clashing = byFoldedName.get(ChannelNames.fold(name));
@@ -73,6 +75,7 @@ public final class Channels {
             String present = QualifiedName.of(clashing.name()).name();
             return Refusals.of(Refusal.Code.CHANNEL_CASE_CLASH, shortened(wanted.name()), shortened(present));
         }
+        long maxChannels = settings.maxChannels();
         boolean isFull = maxChannels > 0 && counts.getOrDefault(wanted.account(), 0) >= maxChannels;
         return isFull ? Refusals.of(Refusal.Code.TOO_MANY_CHANNELS) : null;
     }

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.model;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.record.SessionRecord;
+import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.raftsm.budget.Charge;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.Owner;
@@ -104,6 +105,18 @@ public final class ClientSession extends StoredRow {
 
     public ByteString connId() {
         return connId;
+    }
+
+    /** The request that has opened this session, with qualified IDs. */
+    ConnectRequest connectRequest() {
+        return ConnectRequest.newBuilder()
+                .setClientId(clientId)
+                .setHeartbeatInbox(heartbeatInbox)
+                .setProtocol(protocol)
+                .setConnId(connId)
+                .setPingInterval(pingInterval)
+                .setPingMaxOut(pingMaxOut)
+                .build();
     }
 
     /** A number for the user and the network of the client; 0 if they are not known. */

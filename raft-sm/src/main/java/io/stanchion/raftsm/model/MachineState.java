@@ -358,6 +358,9 @@ public final class MachineState {
     public void closeSession(ClientSession session, EffectCollector out) {
         boolean timedOut = session.heartbeatsMissed() > header.settings.heartbeatFailCount();
         sessions.remove(session);
+        if (header.settings.partitioning()) {
+            sessions.ended().add(session.connId());
+        }
         session.delete();
         out.add(new SessionClosed(session.clientId(), session.number(), timedOut));
         for (Subscription subscription : session.subscriptions()) {
@@ -383,7 +386,7 @@ public final class MachineState {
      * @param creator who is charged if the channel is new
      */
     public @Nullable Refusal channelRefusal(String name, Owner creator) {
-        Refusal refusal = channels.refusal(name, header.settings.maxChannels());
+        Refusal refusal = channels.refusal(name, header.settings);
         return refusal != null || channels.byName(name) != null
                 ? refusal
                 : budget().refusal(creator, MemoryCost.ofChannel(name, creator.user()));

@@ -3,9 +3,12 @@ package io.stanchion.raftsm.model;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.stan.ConnectRequest;
+import io.stanchion.raftsm.model.view.EndedSessions;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,8 @@ public final class Sessions {
 
     /** The number of sessions for each key. */
     private final ConcurrentSkipListMap<InboxKey, Integer> byInboxPrefix = new ConcurrentSkipListMap<>();
+
+    private final EndedSessions ended = new EndedSessions();
 
     /** The maps would count their entries one by one. */
     private int size;
@@ -124,6 +129,21 @@ public final class Sessions {
     /** Whether a session of the user has inboxes with this prefix. May be called from any thread. */
     public boolean hasInboxes(QualifiedName user, String prefix) {
         return byInboxPrefix.containsKey(new InboxKey(user.account(), user.name(), prefix));
+    }
+
+    /** The request that has opened the session with this client ID. May be called from any thread. */
+    public Optional<ConnectRequest> connectOf(String clientId) {
+        return Optional.ofNullable(byClientId(clientId)).map(ClientSession::connectRequest);
+    }
+
+    /** The same for a connection ID. */
+    public Optional<ConnectRequest> connectOf(ByteString connId) {
+        return Optional.ofNullable(byConnId(connId, Login.ANONYMOUS)).map(ClientSession::connectRequest);
+    }
+
+    /** Empty without partitioning. May be called from any thread. */
+    public EndedSessions ended() {
+        return ended;
     }
 
     int size() {

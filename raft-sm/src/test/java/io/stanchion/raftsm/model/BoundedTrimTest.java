@@ -75,6 +75,6 @@ class BoundedTrimTest {
 
     private static ReplicatedSettings settings(long maxMessages, long maxBytes, long maxAge) {
         return new ReplicatedSettings(
-                0, new ChannelLimits(0, maxMessages, maxBytes, maxAge, 0), new TreeMap<>(), 10, false, false, 0);
+                0, new ChannelLimits(0, maxMessages, maxBytes, maxAge, 0), new TreeMap<>(), 10, false, false, 0, false);
     }
 }

@@ -57,7 +57,8 @@ final class PopulatedReplica implements ReplicaView {
                 10,
                 false,
                 false,
-                1600);
+                1600,
+                false);
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.TreeMap;
  * @param limitsByPattern complete limits by pattern; the first pattern that matches a channel counts
  * @param ackWaitMillis whether negative ack waits are allowed; they are milliseconds
  * @param maxMemoryBytes the memory budget; 0 is unlimited
+ * @param partitioning whether only the channels that match a pattern are served
  */
 public record ReplicatedSettings(
         long maxChannels,
@@ -21,11 +22,12 @@ public record ReplicatedSettings(
         int heartbeatFailCount,
         boolean replaceDurable,
         boolean ackWaitMillis,
-        long maxMemoryBytes) {
+        long maxMemoryBytes,
+        boolean partitioning) {
 
     /** The settings before the first leader has proposed its own. */
     public static final ReplicatedSettings NONE =
-            new ReplicatedSettings(0, ChannelLimits.NONE, new TreeMap<>(), 0, false, false, 0);
+            new ReplicatedSettings(0, ChannelLimits.NONE, new TreeMap<>(), 0, false, false, 0, false);
 
     public static ReplicatedSettings from(SettingsProto proto) {
         TreeMap<ChannelPattern, ChannelLimits> special = new TreeMap<>();
@@ -43,7 +45,8 @@ public record ReplicatedSettings(
                 proto.getHeartbeatFailCount(),
                 proto.getReplaceDurable(),
                 proto.getAckWaitMillis(),
-                proto.getMaxMemoryBytes());
+                proto.getMaxMemoryBytes(),
+                proto.getPartitioning());
     }
 
     public SettingsProto toProto() {
@@ -57,20 +60,31 @@ public record ReplicatedSettings(
                 .setHeartbeatFailCount(heartbeatFailCount)
                 .setReplaceDurable(replaceDurable)
                 .setAckWaitMillis(ackWaitMillis)
-                .setMaxMemoryBytes(maxMemoryBytes);
+                .setMaxMemoryBytes(maxMemoryBytes)
+                .setPartitioning(partitioning);
         limitsByPattern.forEach((pattern, limits) -> proto.addChannelLimits(limits.toProto(pattern)));
         return proto.build();
     }
 
     /**
-     * The limits of the most specific pattern that matches this channel. A pattern matches channels of every account.
+     * The limits of the most specific pattern that matches this channel. A pattern matches channels of every account. A channel
+     * outside of the partition has no limits: it may have lost its own limits with its pattern, and the defaults could delete its messages.
      */
     public ChannelLimits limitsOf(String channel) {
         if (limitsByPattern.isEmpty()) {
             return defaultLimits;
         }
         ChannelPattern name = ChannelPattern.of(QualifiedName.of(channel).name());
-        return patternOf(name).map(limitsByPattern::get).orElse(defaultLimits);
+        return patternOf(name).map(limitsByPattern::get).orElse(partitioning ? ChannelLimits.NONE : defaultLimits);
+    }
+
+    /** Whether clients may use this channel. */
+    public boolean serves(String channel) {
+        if (!partitioning) {
+            return true;
+        }
+        ChannelPattern name = ChannelPattern.of(QualifiedName.of(channel).name());
+        return limitsByPattern.containsKey(name) || patternOf(name).isPresent();
     }
 
     /** The pattern from which a channel has its limits; empty if none matches it. */
