@@ -13,7 +13,7 @@ public final class NoResponders {
     private NoResponders() {}
 
     /** Whether the message is this status instead of a reply. */
-    static boolean isStatusOf(Message reply) {
+    public static boolean isStatusOf(Message reply) {
         ByteBuf content = reply.content();
         if (reply.headerBytes() < STATUS.length || content.readableBytes() != reply.headerBytes()) {
             return false;

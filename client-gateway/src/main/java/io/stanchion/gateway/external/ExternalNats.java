@@ -24,6 +24,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,8 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
 
     /** Separate from requests, which may have to wait for the log: heartbeat replies must not wait. */
     private final Dispatcher replies;
+
+    private volatile BooleanSupplier receivesAcks = () -> true;
 
     private ExternalNats(Connection connection, ConnectionEvents events) {
         this.connection = connection;
@@ -176,10 +179,17 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
         page.forEach(this::publish);
     }
 
+    /** While the condition is false there is no {@link #destination}, so the leader delivers when the acks can reach it. */
+    public void deliverOnlyIf(BooleanSupplier condition) {
+        receivesAcks = condition;
+    }
+
     /** One destination for all subjects, because the interest of clients is unknown. */
     @Override
     public @Nullable Object destination(Subject subject, @Nullable Recipient recipient) {
-        return isConnected() && events.nanosSinceReconnect() >= REJOIN_NANOS ? this : null;
+        return isConnected() && events.nanosSinceReconnect() >= REJOIN_NANOS && receivesAcks.getAsBoolean()
+                ? this
+                : null;
     }
 
     @Override

@@ -30,13 +30,21 @@ final class CloseRequests {
     /** Maximum number of subscriptions whose last acks are appended before a session ends. */
     private static final int LAST_ACKS_MAX = 100;
 
+    private final ChannelOwner owner;
     private final ReplicatedLog log;
     private final SessionView sessions;
     private final Replies replies;
     private final AckSink acks;
     private final RefusalLog refusals;
 
-    CloseRequests(Replies replies, ReplicatedLog log, AckSink acks, SessionView sessions, RefusalLog refusals) {
+    CloseRequests(
+            ChannelOwner owner,
+            Replies replies,
+            ReplicatedLog log,
+            AckSink acks,
+            SessionView sessions,
+            RefusalLog refusals) {
+        this.owner = owner;
         this.refusals = refusals;
         this.acks = acks;
         this.sessions = sessions;
@@ -74,10 +82,13 @@ final class CloseRequests {
                 SessionLog.closed(
                         refusals.fullName(request.getClientId()),
                         reply.getCloseSession().getHeartbeatInbox());
+                answerClose(caller, "");
             } else {
-                refusals.close(request.getClientId(), StanErrors.of(reply.getRefusal()));
+                owner.refuseAfterOthers(request.getSerializedSize(), () -> {
+                    refusals.close(request.getClientId(), StanErrors.of(reply.getRefusal()));
+                    answerClose(caller, StanErrors.of(reply.getRefusal()));
+                });
             }
-            answerClose(caller, StanErrors.of(reply.getRefusal()));
         });
         return true;
     }
@@ -92,6 +103,8 @@ final class CloseRequests {
         if (request == null) {
             refusals.end(null, unsubscribe, StanErrors.INVALID_UNSUBSCRIBE);
             answerUnsubscribe(caller, StanErrors.INVALID_UNSUBSCRIBE);
+            return;
+        } else if (owner.isForeign(request.getSubject())) {
             return;
         }
 
@@ -108,15 +121,15 @@ final class CloseRequests {
      *
      * @param then runs when the log has answered
      */
-    void revoke(Login owner, String channel, String ackInbox, Runnable then) {
+    void revoke(Login login, String channel, String ackInbox, Runnable then) {
         UnsubscribeRequest request = UnsubscribeRequest.newBuilder()
                 .setClientId(StanSubjects.clientOf(ackInbox))
                 .setSubject(channel)
                 .setInbox(ackInbox)
                 .build();
-        end(request, false, new Caller(owner, null), reply -> {
+        end(request, false, new Caller(login, null), reply -> {
             if (!reply.hasRefusal()) {
-                refusals.revoked(request.getClientId(), owner.user(), channel);
+                refusals.revoked(request.getClientId(), login.user(), channel);
             }
             then.run();
         });

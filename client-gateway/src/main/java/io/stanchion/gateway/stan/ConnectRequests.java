@@ -43,6 +43,7 @@ final class ConnectRequests implements Subscriber {
     private static final Pattern CLIENT_ID = Pattern.compile("[a-zA-Z0-9_-]{1," + NAME_LENGTH_MAX + "}");
 
     private final StanSubjects subjects;
+    private final ChannelOwner owner;
     private final ReplicatedLog raftLog;
     private final Replies replies;
     private final LivenessProbe livenessProbe;
@@ -62,6 +63,7 @@ final class ConnectRequests implements Subscriber {
 
     ConnectRequests(
             StanSubjects subjects,
+            ChannelOwner owner,
             Replies replies,
             ReplicatedLog raftLog,
             LivenessProbe livenessProbe,
@@ -70,6 +72,7 @@ final class ConnectRequests implements Subscriber {
         this.newSessions = newSessions;
         this.refusals = refusals;
         this.subjects = subjects;
+        this.owner = owner;
         this.replies = replies;
         this.raftLog = raftLog;
         this.livenessProbe = livenessProbe;
@@ -86,7 +89,7 @@ final class ConnectRequests implements Subscriber {
         } else if (!StanAuthorizer.mayUse(StanAuthorizer.of(message), request.getClientId())) {
             refuse(request, caller, StanErrors.NOT_PERMITTED);
         } else if (checking.contains(request.getClientId())) {
-            refuse(request, caller, StanErrors.DUPLICATE_CLIENT);
+            answer(request, caller, StanErrors.DUPLICATE_CLIENT);
         } else {
             Client client = Client.of(message, request.getClientId());
             StanAuthorizer.reserve(message, request.getHeartbeatInbox());
@@ -114,7 +117,7 @@ final class ConnectRequests implements Subscriber {
                     new Login(open.getRegisteredUser(), open.getRegisteredRestricted()),
                     alive -> onChecked(request, client, caller, open.getRegisteredSession(), alive));
         } else {
-            refuse(request, caller, StanErrors.DUPLICATE_CLIENT);
+            answer(request, caller, StanErrors.DUPLICATE_CLIENT);
         }
     }
 
@@ -163,6 +166,7 @@ final class ConnectRequests implements Subscriber {
                 .toList();
     }
 
+    /** An error here depends on the state of this server, unlike an invalid request or a client that has proved to be alive. */
     private void answer(ConnectRequest request, Caller caller, String error) {
         if (error.isEmpty()) {
             log.debug(
@@ -172,7 +176,7 @@ final class ConnectRequests implements Subscriber {
             newSessions.await(
                     request.getClientId(), request.getHeartbeatInbox(), () -> replies.send(caller, accepted(request)));
         } else {
-            refuse(request, caller, error);
+            owner.refuseAfterOthers(request.getSerializedSize(), () -> refuse(request, caller, error));
         }
     }
 

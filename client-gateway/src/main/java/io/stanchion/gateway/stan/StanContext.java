@@ -25,6 +25,11 @@ public record StanContext(
         SubscriptionNames names,
         DeadLetterOrigins deadLetters,
         BooleanSupplier allNodesConnected) {
+    /** A copy with another log. */
+    public StanContext with(ReplicatedLog other) {
+        return new StanContext(bus, requests, timers, other, acks, sessions, names, deadLetters, allNodesConnected);
+    }
+
     /**
      * A copy for the service of one account, which sees only that account's state.
      *

@@ -27,6 +27,7 @@ public final class StanService implements AutoCloseable {
     public static final long DUPLICATE_CHECK_MILLIS = 500;
 
     private final StanSubjects subjects;
+    private final ChannelOwner owner;
     private final MessageBus bus;
     private final SubscriptionNames names;
     private final LivenessProbe livenessProbe;
@@ -40,9 +41,21 @@ public final class StanService implements AutoCloseable {
     private final AckRequests acks;
     private final List<Interest> interests = new ArrayList<>();
 
+    /** Creates a service, for all channels or for a partition. */
+    @FunctionalInterface
+    public interface Factory {
+        StanService create(StanSubjects subjects, StanContext all, StanCounters counters);
+    }
+
+    /** The only service with its cluster ID. */
     public StanService(StanSubjects subjects, StanContext all, StanCounters counters) {
+        this(subjects, all, counters, new SoleOwner(subjects, all.bus()));
+    }
+
+    public StanService(StanSubjects subjects, StanContext all, StanCounters counters, ChannelOwner owner) {
         StanContext ports = all.in(subjects.account());
         this.subjects = subjects;
+        this.owner = owner;
         this.bus = ports.bus();
         this.names = ports.names();
         this.livenessProbe =
@@ -51,6 +64,7 @@ public final class StanService implements AutoCloseable {
         this.refusals = new RefusalLog(subjects.account());
         this.connects = new ConnectRequests(
                 subjects,
+                owner,
                 replies,
                 ports.log(),
                 livenessProbe,
@@ -61,14 +75,16 @@ public final class StanService implements AutoCloseable {
         this.publishes =
                 new PublishRequests(bus, ports.log(), replies, counters, authorizer, refusals, subjects.account());
         this.acks = new AckRequests(ports.acks(), refusals);
-        this.subscribes = new SubscribeRequests(subjects, replies, authorizer, refusals, ports);
-        this.closes = new CloseRequests(replies, ports.log(), ports.acks(), ports.sessions(), refusals);
+        this.subscribes = new SubscribeRequests(subjects, owner, replies, authorizer, refusals, ports);
+        this.closes = new CloseRequests(owner, replies, ports.log(), ports.acks(), ports.sessions(), refusals);
         bus.guardWith(new ServiceGuard(subjects, authorizer, closes, ports.sessions()));
     }
 
     public void start() {
-        serve(subjects.publishes() + ".>", RequestTrace.publishes(publishes, refusals));
-        serve(subjects.ackInboxes(), RequestTrace.acks(acks, names));
+        interests.addAll(owner.subscribe(
+                checked(RequestTrace.publishes(publishes, refusals)),
+                checked(RequestTrace.acks(acks, names)),
+                connects));
         serve(subjects.subscribes(), RequestTrace.subscribes(subscribes, refusals));
         serve(subjects.subscriptionCloses(), RequestTrace.ends("Closing", closes::onSubscriptionClose, refusals));
         serve(subjects.unsubscribes(), RequestTrace.ends("Unsubscribing", closes::onUnsubscribe, refusals));
@@ -94,8 +110,11 @@ public final class StanService implements AutoCloseable {
     }
 
     private void serve(String pattern, Subscriber subscriber) {
-        Subscriber checked = request -> !isForeign(request) && hasShortReply(request) && subscriber.deliver(request);
-        interests.add(bus.subscribe(Subject.of(pattern), null, Scope.SERVICE, checked));
+        interests.add(bus.subscribe(Subject.of(pattern), null, Scope.SERVICE, checked(subscriber)));
+    }
+
+    private Subscriber checked(Subscriber subscriber) {
+        return request -> !isForeign(request) && hasShortReply(request) && subscriber.deliver(request);
     }
 
     /** A request imported from another account has no user in this account that could own a session. */

@@ -57,6 +57,11 @@ public record StanSubjects(String clusterId, String discoverPrefix, String accou
         return "_STAN.close." + clusterId;
     }
 
+    /** The overlap check of partitions. Their other subjects are below it. */
+    public String partitions() {
+        return "_STAN.part." + clusterId;
+    }
+
     /** The pattern of all ack inboxes. Each node handles the acks of its own clients, including subscriptions made through another node. */
     String ackInboxes() {
         return ackInbox("*");
@@ -90,7 +95,7 @@ public record StanSubjects(String clusterId, String discoverPrefix, String accou
     }
 
     /** Differs per account, so a client cannot acknowledge messages of another account even if it knows the inbox. */
-    private String ackInbox(String last) {
+    public String ackInbox(String last) {
         return "_INBOX.stan-ack-" + clusterId + "." + (account.isEmpty() ? "" : account + ".") + last;
     }
 

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SubscribeRequests implements Subscriber {
     private final StanSubjects subjects;
+    private final ChannelOwner owner;
     private final MessageBus bus;
     private final ReplicatedLog raftLog;
     private final AckSink acks;
@@ -45,10 +46,16 @@ final class SubscribeRequests implements Subscriber {
     private final RefusalLog refusals;
 
     SubscribeRequests(
-            StanSubjects subjects, Replies replies, StanAuthorizer authorizer, RefusalLog refusals, StanContext ports) {
+            StanSubjects subjects,
+            ChannelOwner owner,
+            Replies replies,
+            StanAuthorizer authorizer,
+            RefusalLog refusals,
+            StanContext ports) {
         this.refusals = refusals;
         this.authorizer = authorizer;
         this.subjects = subjects;
+        this.owner = owner;
         this.replies = replies;
         this.bus = ports.bus();
         this.raftLog = ports.log();
@@ -62,6 +69,9 @@ final class SubscribeRequests implements Subscriber {
     public boolean deliver(Message message) {
         Caller caller = Caller.of(message);
         SubscriptionRequest request = RequestDecoder.subscribe(message);
+        if (request != null && owner.isForeign(request.getSubject())) {
+            return true;
+        }
         String refusal = request == null ? StanErrors.INVALID_SUBSCRIBE : refusal(request);
         if (request == null || !refusal.isEmpty()) {
             refuse(request, caller, refusal);
@@ -74,7 +84,8 @@ final class SubscribeRequests implements Subscriber {
             return true;
         }
         StanAuthorizer.reserve(message, request.getInbox());
-        String ackInbox = subjects.newAckInbox(request.getClientId(), caller.login());
+        String ackInbox =
+                owner.ackInbox(subjects.newAckInbox(request.getClientId(), caller.login()), request.getSubject());
         boolean mayTakeOver = StanAuthorizer.mayTakeOver(user, request.getClientId());
         raftLog.append(
                 request.getSubject(),

@@ -55,20 +55,24 @@ public final class ServiceFixture {
     }
 
     ServiceFixture(int requestsMax) {
-        this("", requestsMax);
+        this("", requestsMax, StanService::new);
     }
 
     /** @param account empty for the home account */
     ServiceFixture(String account) {
-        this(account, 100);
+        this(account, 100, StanService::new);
     }
 
-    private ServiceFixture(String account, int requestsMax) {
+    ServiceFixture(StanService.Factory factory) {
+        this("", 100, factory);
+    }
+
+    private ServiceFixture(String account, int requestsMax, StanService.Factory factory) {
         Timers byHand = (delayMillis, task) -> {
             timers.add(task);
             return () -> timers.remove(task);
         };
-        service = new StanService(
+        service = factory.create(
                 new StanSubjects("test-cluster", StanSubjects.DISCOVER_PREFIX, account),
                 new StanContext(
                         new Bus(),

@@ -16,6 +16,7 @@ public final class StanCounters {
     private final LongAdder discarded = new LongAdder();
     private final LongAdder ignoredAcks = new LongAdder();
     private final LatencyHistogram publishLatency = new LatencyHistogram();
+    private volatile boolean isOverlapping;
 
     public void onPublish(int bytes) {
         messagesIn.increment();
@@ -44,6 +45,15 @@ public final class StanCounters {
 
     public void onAcksIgnored(long messages) {
         ignoredAcks.add(messages);
+    }
+
+    public void setOverlapping(boolean isNow) {
+        isOverlapping = isNow;
+    }
+
+    /** Whether another server claims a channel that is configured for this partition. */
+    public boolean isOverlapping() {
+        return isOverlapping;
     }
 
     /** Acks that were not recorded for lack of memory. */

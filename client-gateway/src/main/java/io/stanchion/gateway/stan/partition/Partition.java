@@ -1,0 +1,153 @@
+package io.stanchion.gateway.stan.partition;
+
+import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.stan.ChannelNames;
+import io.stanchion.gateway.stan.ChannelOwner;
+import io.stanchion.gateway.stan.StanContext;
+import io.stanchion.gateway.stan.StanService;
+import io.stanchion.gateway.stan.StanSubjects;
+import io.stanchion.gateway.stan.metrics.StanCounters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The channels that this server owns on a NATS network which it shares with other partitions. Publishes and acks have their channel in the
+ * subject, so they reach only the owner, and a busy partition does not load the others. Thread-safe; at most one of its services may run at a
+ * time.
+ */
+public final class Partition {
+    private final SessionDirectory sessions;
+    private final boolean isPersistent;
+    private final Lock lock = new ReentrantLock();
+
+    // Changed under the lock
+    private volatile PatternSet channels = PatternSet.EMPTY;
+    private @Nullable ChannelRequests requests;
+
+    /** @param isPersistent whether sessions survive a restart. If not, a client with an unknown session may have lost subscriptions here */
+    public Partition(SessionDirectory sessions, boolean isPersistent) {
+        this.sessions = sessions;
+        this.isPersistent = isPersistent;
+    }
+
+    /** Empty at first. */
+    public PatternSet channels() {
+        return channels;
+    }
+
+    /** Takes effect at once. Requests for the channels that stay are neither lost nor repeated. */
+    public void own(PatternSet changed) {
+        withLock(() -> {
+            channels = changed;
+            if (requests != null) {
+                requests.subscribe();
+            }
+        });
+    }
+
+    /** Creates a streaming service for the channels of this partition. */
+    public StanService newService(StanSubjects subjects, StanContext ports, StanCounters counters) {
+        SessionLookup lookup = new SessionLookup(subjects, ports.bus(), ports.requests(), sessions, isPersistent);
+        HeldRequests held = new HeldRequests(ports.timers());
+        SessionGate gate = new SessionGate(ports, sessions, lookup, held);
+        return new StanService(subjects, ports.with(gate), counters, new Owner(subjects, ports, lookup, held));
+    }
+
+    private void withLock(Runnable task) {
+        lock.lock();
+        try {
+            task.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private final class Owner implements ChannelOwner {
+        private final StanSubjects subjects;
+        private final StanContext ports;
+        private final SessionLookup lookup;
+        private final HeldRequests held;
+
+        Owner(StanSubjects subjects, StanContext ports, SessionLookup lookup, HeldRequests held) {
+            this.subjects = subjects;
+            this.ports = ports;
+            this.lookup = lookup;
+            this.held = held;
+        }
+
+        @Override
+        public List<Interest> subscribe(Subscriber publishes, Subscriber acks, Subscriber connects) {
+            ChannelRequests started = new ChannelRequests(
+                    subjects,
+                    new PatternSubscriptions(ports.bus(), publishes),
+                    new PatternSubscriptions(ports.bus(), acks));
+            withLock(() -> {
+                requests = started;
+                started.subscribe();
+            });
+            return List.of(started, lookup.start(connects), held::close);
+        }
+
+        /** An invalid name has no owner. All partitions refuse it alike. */
+        @Override
+        public boolean isForeign(String channel) {
+            return ChannelNames.isValid(channel) && !channels.covers(Subject.of(channel));
+        }
+
+        @Override
+        public void refuseAfterOthers(int keptBytes, Runnable refusal) {
+            held.delay(SessionWaits.WAIT_MILLIS, 2L * keptBytes, refusal);
+        }
+
+        @Override
+        public String ackInbox(String plainInbox, String channel) {
+            return subjects.ackInbox(channel + plainInbox.substring(plainInbox.lastIndexOf('.')));
+        }
+    }
+
+    /** The subscriptions of the running service to publishes and acks. */
+    private final class ChannelRequests implements Interest {
+        private final StanSubjects subjects;
+        private final PatternSubscriptions publishes;
+        private final PatternSubscriptions acks;
+
+        ChannelRequests(StanSubjects subjects, PatternSubscriptions publishes, PatternSubscriptions acks) {
+            this.subjects = subjects;
+            this.publishes = publishes;
+            this.acks = acks;
+        }
+
+        /** Ack inboxes without a channel belong to subscriptions from before this server became a partition. */
+        void subscribe() {
+            List<String> ackInboxes = mapChannels(each -> subjects.ackInbox(withOneMoreToken(each)));
+            ackInboxes.add(subjects.ackInbox("*"));
+            acks.change(PatternSet.of(ackInboxes));
+            publishes.change(PatternSet.of(mapChannels(each -> subjects.publishes() + "." + each)));
+        }
+
+        private List<String> mapChannels(UnaryOperator<String> toSubject) {
+            List<String> mapped = new ArrayList<>();
+            channels.patterns().forEach(each -> mapped.add(toSubject.apply(each.toString())));
+            return mapped;
+        }
+
+        private static String withOneMoreToken(String pattern) {
+            return pattern.endsWith(">") ? pattern.replace(">", "*.>") : pattern + ".*";
+        }
+
+        @Override
+        public void close() {
+            withLock(() -> {
+                requests = null;
+                publishes.close();
+                acks.close();
+            });
+        }
+    }
+}
