@@ -69,6 +69,15 @@ groups:
             The data of a node differs from that of the majority, or is corrupt; node {{ $labels.instance }} reports it.
             The node replaces its data by itself. Run "stanchion cluster status" to see whether it has, and check its disk.
 
+      - alert: StanchionPartitionOverlap
+        expr: stanchion_partition_overlap == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Another server claims a channel of the partition of node {{ $labels.instance }}. The log of the node names the channel and the server.
+            Remove the channel from store_limits.channels of one of the two.
+
       - alert: StanchionLeaderUnstable
         expr: max by (job) (increase(stanchion_raft_leader_changes_total[1h])) > 4
         labels:

@@ -59,6 +59,7 @@ final class ConfigReloader {
         try {
             next = source.load();
             refuseLoginsBesideOpenPeerPort(next);
+            refuseSwitchOfPartitioning(next);
             Set<String> changed = changed(next);
             Set<ReloadScope> reached = EnumSet.noneOf(ReloadScope.class);
             changed.forEach(key -> reached.add(scopeOf(key, next)));
@@ -83,7 +84,8 @@ final class ConfigReloader {
             if (reached.contains(ReloadScope.LOG)) {
                 LogSetup.apply(next.log());
             }
-            if (reached.contains(ReloadScope.LEADER)) {
+            if (reached.contains(ReloadScope.LEADER)
+                    || next.streaming().partitioning()) { // it repeats a failed overlap check
                 node.reconfigure(next);
             }
             changed.forEach(key -> logChange(key, next));
@@ -109,6 +111,13 @@ final class ConfigReloader {
             throw new IOException(
                     "the configuration has logins now, but this node runs without a secret, so any user of"
                             + " this machine could bypass them at the peer port; restart all nodes");
+        }
+    }
+
+    /** The setting changes what the list of channels means, so the list must not be applied without it. */
+    private void refuseSwitchOfPartitioning(NodeConfig next) throws IOException {
+        if (next.streaming().partitioning() != started.streaming().partitioning()) {
+            throw new IOException("streaming.partitioning has changed; restart this node to put that in force");
         }
     }
 

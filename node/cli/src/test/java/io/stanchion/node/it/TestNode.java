@@ -133,12 +133,13 @@ final class TestNode {
         return Optional.ofNullable(server).flatMap(Stanchion::internals);
     }
 
-    /** Applies a changed configuration to the clients, as a reload does. */
+    /** Applies a changed configuration, as a reload does. */
     void reload(UnaryOperator<String> change) throws IOException, InvalidConfigException {
         Path file = directory.resolve("stanchion.conf");
         Files.writeString(file, change.apply(Files.readString(file)));
         ConfigLoader.Action action = new ConfigLoader(Program.STANCHION).load("-c", file.toString());
         node().orElseThrow().reconfigureClients(((ConfigLoader.Run) action).config());
+        node().orElseThrow().reconfigure(((ConfigLoader.Run) action).config());
     }
 
     void quarantine(String reason) {

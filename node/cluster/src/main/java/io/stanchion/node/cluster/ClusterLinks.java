@@ -234,6 +234,11 @@ public final class ClusterLinks implements Membership.Peers, QuorumMonitor.Conta
         return mesh.stats(nodeId);
     }
 
+    /** The {@link #process} of a peer; 0 while the peer is not connected. */
+    public long processOf(String nodeId) {
+        return mesh.processOf(nodeId);
+    }
+
     /** The version of a peer; unknown while the peer is not connected. */
     public PeerVersion peerVersion(String nodeId) {
         return nodeId.equals(config.cluster().nodeId()) ? PeerVersion.own() : mesh.peerVersion(nodeId);

@@ -1,6 +1,7 @@
 package io.stanchion.node.config;
 
 import io.stanchion.gateway.external.ExternalNatsConfig;
+import io.stanchion.gateway.stan.partition.PatternSet;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -11,6 +12,7 @@ import java.util.List;
  * @param directoryLocation where the directory was configured, for error messages
  * @param queueGroupPrefetch whether this node, as leader, prefetches messages for members of queue groups
  * @param ackWaitMillis whether a negative ack wait is accepted, and read as milliseconds
+ * @param partitioning whether only the {@link Limits#listedChannels} are served
  * @param memoryBytesMax the limit for the replicated state; 0 derives it from the heap size
  */
 public record StreamingConfig(
@@ -23,6 +25,7 @@ public record StreamingConfig(
         boolean queueGroupPrefetch,
         boolean ackWaitMillis,
         Heartbeats heartbeats,
+        boolean partitioning,
         Limits limits,
         long memoryBytesMax,
         List<DeadLetterRule> deadLetters,
@@ -51,7 +54,12 @@ public record StreamingConfig(
             long bytesMax,
             long ageNanosMax,
             long inactivityNanosMax,
-            List<ChannelLimits> special) {}
+            List<ChannelLimits> special) {
+        /** The channels that match a pattern of {@code special}. */
+        public PatternSet listedChannels() {
+            return PatternSet.of(special.stream().map(ChannelLimits::pattern).toList());
+        }
+    }
 
     /** The limits of the channels that match a pattern, unless another pattern is more specific. 0 means unlimited. */
     public record ChannelLimits(

@@ -175,7 +175,8 @@ final class ClientServices {
                     replica.log(),
                     timers,
                     replica.importWait()::isWaiting,
-                    admitting -> newService(QualifiedName.HOME, admitting, () -> true));
+                    new PartitionNode(config, links, replica, member, counters).claim(config, nats, closeStack),
+                    (admitting, factory) -> newService(QualifiedName.HOME, admitting, () -> true, factory));
             this.own = null;
             this.gateway = NatsServer.withoutClients(config.gateway(), accounts);
             this.claims = null;
@@ -183,7 +184,8 @@ final class ClientServices {
             this.bus = accounts.named(config.accounts().streaming()).router();
             this.paths = closeStack.add("requests", newPaths(accounts));
             this.own = new LocalClientAccess(
-                    account -> newService(account, paths.in(account).bus(), links::isComplete), moreStreaming);
+                    account -> newService(account, paths.in(account).bus(), links::isComplete, StanService::new),
+                    moreStreaming);
             this.access = own;
             this.gateway =
                     NatsServer.prepare(config.gateway(), accounts, replica.log()::isSaturated, links::isComplete);
@@ -247,7 +249,8 @@ final class ClientServices {
     }
 
     /** @param account empty for the home account */
-    private StanService newService(String account, MessageBus clients, BooleanSupplier allNodesInTouch) {
+    private StanService newService(
+            String account, MessageBus clients, BooleanSupplier allNodesInTouch, StanService.Factory factory) {
         StanSubjects subjects = new StanSubjects(
                 config.streaming().clusterId(), config.streaming().discoverPrefix(), account);
         StanContext ports = new StanContext(
@@ -260,7 +263,7 @@ final class ClientServices {
                 names,
                 channel -> deadLetters.originsOf(channel),
                 allNodesInTouch);
-        return new StanService(subjects, ports, counters);
+        return factory.create(subjects, ports, counters);
     }
 
     private Leadership newLeadership(ClusterMember member) {

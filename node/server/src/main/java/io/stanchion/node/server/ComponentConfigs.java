@@ -112,6 +112,7 @@ final class ComponentConfigs {
                 .setMaxAgeNanos(limits.ageNanosMax())
                 .setMaxInactivityNanos(limits.inactivityNanosMax())
                 .setHeartbeatFailCount(streaming.heartbeats().failCount())
+                .setPartitioning(streaming.partitioning())
                 .setReplaceDurable(streaming.replaceDurable())
                 .setAckWaitMillis(streaming.ackWaitMillis())
                 .setMaxMemoryBytes(HeapCheck.budgetBytes(streaming.memoryBytesMax()));

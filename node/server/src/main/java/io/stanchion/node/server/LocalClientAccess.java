@@ -1,6 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.stan.StanService;
+import io.stanchion.gateway.stan.partition.PatternSet;
 import io.stanchion.node.server.external.ClientAccess;
 import io.stanchion.proto.QualifiedName;
 import java.util.Map;
@@ -81,6 +82,9 @@ final class LocalClientAccess implements ClientAccess {
 
     @Override
     public void onNotLeader() {}
+
+    @Override
+    public void onChannelsListed(PatternSet channels) {}
 
     @Override
     public String notReadyReason() {

@@ -254,6 +254,7 @@ public final class StanchionNode implements AutoCloseable {
 
     /** Applies the settings that a leader can change during its term. Any thread. */
     public void reconfigure(NodeConfig changed) {
+        clients.access().onChannelsListed(changed.streaming().limits().listedChannels());
         clients.reconfigure(ComponentConfigs.leader(changed));
     }
 

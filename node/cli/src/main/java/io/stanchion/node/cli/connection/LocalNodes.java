@@ -106,6 +106,12 @@ final class LocalNodes {
                             .anyMatch(member -> member.host().equals(node.host()) && member.peerPort() == node.port());
         }
 
+        /** Partitions have the same cluster ID, so only their members tell them apart. */
+        boolean sharesMemberWith(Running other) {
+            return contact.members().stream()
+                    .anyMatch(member -> other.knows(new PeerAddress("", member.host(), member.peerPort())));
+        }
+
         private static String reachable(String listenHost) {
             return Set.of("0.0.0.0", "::", "[::]").contains(listenHost) ? "127.0.0.1" : listenHost;
         }
@@ -293,7 +299,8 @@ final class LocalNodes {
                                 .distinct()
                                 .count()
                         == 1
-                && (running.size() == 1 || running.stream().noneMatch(each -> each.contact.isStandalone()));
+                && (running.size() == 1 || running.stream().noneMatch(each -> each.contact.isStandalone()))
+                && running.stream().allMatch(running.get(0)::sharesMemberWith);
         if (!isOne) {
             throw new IOException(
                     "several clusters have nodes on this machine; choose one with --peer HOST:PORT: " + names);

@@ -61,4 +61,13 @@ class LocalNodesTest {
                 .hasMessageContaining("node a of bills");
         assertThatThrownBy(() -> LocalNodes.choose(List.of(single()))).hasMessageContaining("is standalone");
     }
+
+    @Test
+    void shouldNotTakeTwoPartitionsForOneCluster() {
+        List<Member> members =
+                List.of(new Member("a", "10.0.0.1", 7222, 7223), new Member("b", "10.0.0.2", 7222, 7223));
+        List<Running> both = List.of(node("shop", "a", 6222, "0.0.0.0"), running(9, "shop", members, "0.0.0.0"));
+
+        assertThatThrownBy(() -> LocalNodes.chooseAny(both)).hasMessageContaining("several clusters");
+    }
 }

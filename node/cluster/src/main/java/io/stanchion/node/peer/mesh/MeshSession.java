@@ -23,6 +23,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
     private final PeerMesh mesh;
     private final StreamObserver<MeshReply> answers;
     private @Nullable MeshLink caller;
+    private volatile long process;
 
     public MeshSession(PeerMesh mesh, StreamObserver<MeshReply> answers) {
         this.mesh = mesh;
@@ -49,9 +50,15 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
                     Status.FAILED_PRECONDITION.withDescription(objection).asRuntimeException());
             return;
         }
+        process = hello.getProcess();
         caller = mesh.onCaller(this, hello);
         mesh.clocks().heard(hello.getNodeId(), hello.getWallNanos());
         answers.onNext(MeshReply.newBuilder().setHello(mesh.self().hello()).build());
+    }
+
+    /** The process that has introduced itself on this stream. Any thread. */
+    long process() {
+        return process;
     }
 
     /** Ends the stream. The peer is notified and may connect again. */

@@ -306,6 +306,12 @@ public final class PeerMesh implements AutoCloseable {
         return caller.stats;
     }
 
+    /** The {@link LocalIdentity#process} of a peer; 0 while the peer is not connected. */
+    public long processOf(String nodeId) {
+        Caller caller = callers.get(nodeId);
+        return caller == null ? 0 : caller.session.process();
+    }
+
     /** The version of a peer; unknown while the peer is not connected. */
     public PeerVersion peerVersion(String nodeId) {
         Caller caller = callers.get(nodeId);

@@ -164,7 +164,6 @@ public final class UnsupportedSettings {
 
     private static void streaming() {
         ALL.add(new UnsupportedSetting<>(ServerModes.FT_GROUP, false, always("")));
-        ALL.add(new UnsupportedSetting<>(ServerModes.PARTITIONING, false, always("")));
         warn(
                 Section.STREAMING,
                 "syslog_name",

@@ -7,6 +7,7 @@ import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.ExternalSettings;
 import io.stanchion.node.config.settings.LoginSettings;
 import io.stanchion.node.config.settings.OperatorSettings;
+import io.stanchion.node.config.settings.PartitionSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
 import io.stanchion.node.config.settings.ServerTlsSettings;
 import io.stanchion.node.config.settings.Setting;
@@ -41,6 +42,7 @@ final class ConfigValidator {
         values.check(this::checkLameDuck);
         values.check(this::checkOwnPorts);
         values.check(this::checkChannels);
+        values.check(() -> PartitionSettings.check(values, errors));
         values.check(() -> ExternalSettings.checkUnused(values, errors));
         values.check(() -> ExternalSettings.checkCertificate(values, errors));
         values.check(() -> AccountSettings.check(values, errors));

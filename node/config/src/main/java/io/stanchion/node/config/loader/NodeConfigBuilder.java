@@ -28,6 +28,7 @@ import io.stanchion.node.config.settings.ChannelSections;
 import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.ExternalSettings;
 import io.stanchion.node.config.settings.LoginSettings;
+import io.stanchion.node.config.settings.PartitionSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
 import io.stanchion.node.config.settings.ServerModes;
 import io.stanchion.node.config.settings.ServerTlsSettings;
@@ -166,6 +167,7 @@ final class NodeConfigBuilder {
                 Boolean.TRUE.equals(values.find(Settings.ACK_WAIT_MILLIS)),
                 new Heartbeats(
                         millis(Settings.HB_INTERVAL), millis(Settings.HB_TIMEOUT), values.get(Settings.HB_FAIL_COUNT)),
+                values.get(PartitionSettings.PARTITIONING),
                 storeLimits(values),
                 values.isSet(Settings.MAX_MEMORY) ? values.get(Settings.MAX_MEMORY) : 0,
                 values.get(Settings.DEAD_LETTERS),

@@ -21,8 +21,6 @@ public final class ServerModes {
     public static final Setting<ConfigValue> NATS_CLUSTER_LISTEN = flag("cluster cluster_listen");
     public static final Setting<String> FT_GROUP =
             Setting.of(Section.STREAMING, "ft_group ft_group_name", ValueTypes.TEXT, "", "", "ft_group");
-    public static final Setting<Boolean> PARTITIONING =
-            Setting.of(Section.STREAMING, "partitioning", ValueTypes.BOOL, false, "");
 
     /** The Raft log size for a memory store, where the log competes with the messages for memory. */
     private static final long MEMORY_LOG_BYTES = 64L << 20;
@@ -48,8 +46,7 @@ public final class ServerModes {
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
     public static boolean mayRefuse(Setting<?> setting) {
-        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, FT_GROUP, PARTITIONING)
-                .contains(setting);
+        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, FT_GROUP).contains(setting);
     }
 
     /** Sets the defaults that depend on the name of this program or on other values. */
@@ -90,7 +87,6 @@ public final class ServerModes {
         values.check(() -> checkListener(ROUTES, ""));
         values.check(() -> checkListener(NATS_CLUSTER_LISTEN, ""));
         values.check(this::checkFaultTolerance);
-        values.check(this::checkPartitioning);
     }
 
     private void checkFaultTolerance() {
@@ -99,16 +95,6 @@ public final class ServerModes {
                     values.locationOf(FT_GROUP),
                     (isFile() ? "" : "ft: only FILE or SQL stores supported in FT mode; ")
                             + "fault-tolerance groups are not supported; run three nodes with streaming.cluster.peers instead");
-        }
-    }
-
-    private void checkPartitioning() {
-        if (values.get(PARTITIONING)) {
-            errors.add(
-                    values.locationOf(PARTITIONING),
-                    (isClustered()
-                            ? "stan: channels partitioning in clustering mode is not supported; remove it"
-                            : "channels are not partitioned here; remove it, and let one cluster serve them all"));
         }
     }
 

@@ -301,6 +301,7 @@ public final class Settings {
 
     static {
         TABLE.addAll(ExternalSettings.ALL);
+        TABLE.add(PartitionSettings.PARTITIONING);
         TABLE.addAll(StoreLimitSettings.ALL);
     }
 

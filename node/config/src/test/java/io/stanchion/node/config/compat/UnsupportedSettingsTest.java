@@ -125,7 +125,7 @@ class UnsupportedSettingsTest {
             streaming { sql { %s: "root@/x" } } | source | use store: file
             streaming { %s: x } | syslog_name | warned
             streaming { %s: g } | ft_group ft_group_name | run three nodes
-            streaming { %s: true } | partitioning | channels are not partitioned
+            streaming { %s: true } | partitioning | no configured channel
             streaming { %s: tape } | store store_type | unknown store type: tape
             tls { %s: "x.pem" } | cert_file key_file | must be set together
             %s { users: [{ user: a, password: b }] } | authorization | effective

@@ -149,6 +149,10 @@ public final class MetricsPage {
         stored("stanchion_streaming_stored_bytes", "Bytes of these messages", MachineTotals::bytes);
         memory("stanchion_streaming_memory", "sessions, channels and subscriptions", MemoryStatus::objects);
         memory("stanchion_streaming_pending_memory", "unacknowledged messages", MemoryStatus::pending);
+        gauge(
+                "stanchion_partition_overlap",
+                "1 if another server claims a channel of this partition",
+                () -> node.streaming().isOverlapping() ? 1 : 0);
         counter(
                 "stanchion_streaming_ignored_acks",
                 "Acks that were not recorded for lack of memory; their messages are redelivered",

@@ -1,5 +1,7 @@
 package io.stanchion.node.server.external;
 
+import io.stanchion.gateway.stan.partition.PatternSet;
+
 /**
  * How the streaming service reaches its clients: through the NATS server of this node, or through an external NATS server. Any thread may
  * call.
@@ -23,6 +25,9 @@ public interface ClientAccess extends AutoCloseable {
 
     /** This node does not lead, or not any more. */
     void onNotLeader();
+
+    /** A reload has read the channels of {@code store_limits}. They matter here only for a partition among others. */
+    void onChannelsListed(PatternSet channels);
 
     /** Why clients are not served although the replica is healthy, in a few words; empty if they are. */
     String notReadyReason();

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
+import io.stanchion.gateway.stan.partition.PatternSet;
 import io.stanchion.node.cluster.leader.RaftAdmin;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;
@@ -18,8 +19,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,8 @@ public final class ExternalClientAccess implements ClientAccess {
     private final BatchingProposer raftLog;
     private final ScheduledExecutorService timers;
     private final BooleanSupplier waitsForImport;
-    private final Function<MessageBus, StanService> newService;
+    private final @Nullable PartitionClaim claim;
+    private final BiFunction<MessageBus, StanService.Factory, StanService> newService;
     private final RequestAdmission admission = new RequestAdmission(this::isClear);
 
     /** Role changes arrive on Ratis threads, and {@link #close} runs on another thread. */
@@ -68,6 +70,7 @@ public final class ExternalClientAccess implements ClientAccess {
 
     /**
      * @param nats from {@link #connect}; closed by its owner, after this
+     * @param claim null without partitioning; closed by its owner, after this
      * @param newService creates the service for one term of leadership, on the given bus
      */
     public ExternalClientAccess(
@@ -79,7 +82,8 @@ public final class ExternalClientAccess implements ClientAccess {
             BatchingProposer raftLog,
             ScheduledExecutorService timers,
             BooleanSupplier waitsForImport,
-            Function<MessageBus, StanService> newService) {
+            @Nullable PartitionClaim claim,
+            BiFunction<MessageBus, StanService.Factory, StanService> newService) {
         this.config = config;
         this.nats = nats;
         this.raft = raft;
@@ -88,6 +92,7 @@ public final class ExternalClientAccess implements ClientAccess {
         this.raftLog = raftLog;
         this.timers = timers;
         this.waitsForImport = waitsForImport;
+        this.claim = claim;
         this.mustProbe = probesLate(config);
         this.newService = newService;
     }
@@ -130,6 +135,9 @@ public final class ExternalClientAccess implements ClientAccess {
 
     /** Sends an empty connect request. Every streaming server answers it, and none opens a session for it. */
     private static boolean probe(NodeConfig config, ExternalNats nats, long millis) throws InterruptedException {
+        if (config.streaming().partitioning()) {
+            return false; // the other partitions would answer; the overlap check finds rivals
+        }
         StanSubjects subjects = new StanSubjects(
                 config.streaming().clusterId(), config.streaming().discoverPrefix());
         return nats.hasResponder(subjects.connects(), millis);
@@ -137,12 +145,16 @@ public final class ExternalClientAccess implements ClientAccess {
 
     @Override
     public boolean hasDuplicateServer() throws InterruptedException {
-        return probe(config, nats, IMPORT_PROBE_MILLIS);
+        return claim == null ? probe(config, nats, IMPORT_PROBE_MILLIS) : claim.isTaken();
     }
 
     @Override
     public void start() {
         raftLog.onSaturationEnded(admission::wakeWaiters);
+        if (claim != null) {
+            nats.deliverOnlyIf(() -> serves); // the first leader of a cluster serves only after its check
+            claim.start(() -> leads, this::adjustService);
+        }
         if (!config.cluster().isStandalone()) {
             var unused = timers.scheduleWithFixedDelay(
                     new PeriodicTask("the check of NATS and the followers", this::poll),
@@ -158,7 +170,10 @@ public final class ExternalClientAccess implements ClientAccess {
             throw new ExternalFailure(rivalFound(config));
         }
         mustProbe = false;
-        if (adjustService()) {
+        if (claim != null && raft.isLeader()) {
+            claim.awaitFirstCheck();
+        }
+        if (adjustService() || claim != null) {
             flush();
         }
     }
@@ -177,7 +192,11 @@ public final class ExternalClientAccess implements ClientAccess {
     }
 
     private boolean shouldServe() {
-        return leads && !closed && !mustProbe && !waitsForImport.getAsBoolean();
+        return leads
+                && !closed
+                && !mustProbe
+                && !waitsForImport.getAsBoolean()
+                && (claim == null || claim.isServable());
     }
 
     /** Starts or stops the service. Returns whether this call has started it. */
@@ -188,7 +207,9 @@ public final class ExternalClientAccess implements ClientAccess {
                 endService();
             } else if (serving == null) {
                 // Requests are admitted only while this node may serve them.
-                StanService service = newService.apply(new AdmittingBus(nats, admission::await));
+                StanService service = newService.apply(
+                        new AdmittingBus(nats, admission::await),
+                        claim == null ? StanService::new : claim.partition()::newService);
                 serving = service;
                 heard = true;
                 admission.open();
@@ -211,6 +232,13 @@ public final class ExternalClientAccess implements ClientAccess {
             endService();
         } finally {
             lock.unlock();
+        }
+    }
+
+    @Override
+    public void onChannelsListed(PatternSet channels) {
+        if (claim != null) {
+            claim.reconfigure(channels);
         }
     }
 

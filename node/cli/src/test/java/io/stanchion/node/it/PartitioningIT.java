@@ -1,0 +1,339 @@
+package io.stanchion.node.it;
+
+import static io.stanchion.node.it.ClusterTestBase.options;
+import static io.stanchion.node.it.ClusterTestBase.publish;
+import static io.stanchion.node.it.ClusterTestBase.subscribe;
+import static io.stanchion.node.it.PartitionNetwork.CLUSTER_ID;
+import static io.stanchion.node.it.PartitionNetwork.list;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.nats.client.Connection;
+import io.nats.streaming.StreamingConnection;
+import io.nats.streaming.Subscription;
+import io.stanchion.node.cli.command.ImportCommand;
+import io.stanchion.node.it.RawNatsClient.RawMessage;
+import io.stanchion.proto.StanErrors;
+import io.stanchion.proto.stan.Ping;
+import io.stanchion.proto.stan.PingResponse;
+import io.stanchion.proto.stan.PubMsg;
+import io.stanchion.testkit.ChildProcess;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Soak;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Partitions on the real nats-server, beside each other and beside the real nats-streaming-server. */
+class PartitioningIT {
+    private static final String OVERLAPS = "stanchion_partition_overlap 1.0";
+    private static final String OLD_READY = "Streaming Server is ready";
+
+    @TempDir
+    private Path directory;
+
+    private PartitionNetwork network;
+
+    @BeforeEach
+    void startNats() throws IOException {
+        network = new PartitionNetwork(directory);
+    }
+
+    @AfterEach
+    void stopEverything() {
+        if (network != null) {
+            network.close();
+        }
+    }
+
+    @Test
+    void shouldServeTheClientsOfOnePartitionWhileAnotherHasNoLeader() throws Exception {
+        TestCluster orders = network.start(3, network.settings("orders.>"));
+        StreamingConnection early = network.open("early"); // before the second partition exists
+        TestNode bills = network.start(1, network.settings("bills")).nodes().get(0);
+        Received ordered = new Received();
+        early.subscribe(
+                "orders.de", "workers", ordered, options().durableName("d").build());
+        Received billed = new Received();
+        early.subscribe("bills", "workers", billed, options().durableName("d").build());
+        publish(early, "orders.de", "before");
+        ordered.awaitTexts("before");
+        await().until(() -> pendingOf(orders.awaitLeader(), "orders.de") == 0);
+
+        TestNode follower = orders.awaitFollower();
+        TestNode leader = orders.stopLeader();
+        follower.stopAbruptly(); // so that there is certainly no leader during the next steps
+        publish(early, "bills", "1");
+        StreamingConnection late = network.open("late");
+        StreamingConnection leaving = network.open("leaving");
+        publish(late, "bills", "2");
+        assertThatThrownBy(() -> network.open("late")).hasMessage("stan: clientID already registered");
+        billed.awaitTexts("1", "2");
+        orders.restart(leader);
+
+        await().until(() -> clientsOf(orders.awaitLeader()).contains("leaving")); // found at its ping
+        publish(late, "orders.de", "after");
+        ordered.awaitTextsOnceOrMore("before", "after");
+        leaving.close();
+        publish(early, "bills", "3");
+        billed.awaitTexts("1", "2", "3");
+        await().until(() -> pendingOf(bills, "bills") == 0 && pendingOf(orders.awaitLeader(), "orders.de") == 0);
+        assertThat(bills.storedMessages()).isEqualTo(3);
+        assertThat(network.lost()).isEmpty();
+    }
+
+    @Test
+    void shouldWorkBesideAPartitionOfTheOldServerAndRefuseOverlapsInBothDirections() throws Exception {
+        network.keep(network.startOld(network.settings("old.>"))).awaitOutput(OLD_READY);
+        assertThatThrownBy(() -> network.start(1, network.settings("old.x", "other")))
+                .hasStackTraceContaining("channel \"old.x\" causes conflict with channels on server")
+                .hasStackTraceContaining("change store_limits.channels");
+        TestNode ours = network.start(1, network.settings("new.*")).nodes().get(0);
+        try (ChildProcess overlapping = network.startOld(network.settings("*.x.y", "new.x"))) {
+            assertThat(overlapping.awaitExit(1, TIMEOUT)).contains("causes conflict with channels on server");
+        }
+
+        for (String text : List.of("first session", "second session")) {
+            try (StreamingConnection session = network.open("alice")) {
+                for (String channel : List.of("old.a", "new.a")) {
+                    Received received = new Received();
+                    Subscription durable = subscribe(
+                            session,
+                            channel,
+                            received,
+                            options().durableName("d").manualAcks());
+                    publish(session, channel, text);
+                    received.awaitTexts(text);
+                    received.ackAll();
+                    durable.close();
+                }
+            }
+        }
+        assertThat(ours.storedMessages()).isEqualTo(2);
+        assertThat(network.lost()).isEmpty();
+    }
+
+    @Soak
+    @Test
+    void shouldNotPauseOnePartitionWhileTheOtherChangesItsLeaderDespiteForgedOverlaps() throws Exception {
+        TestCluster orders = network.start(3, network.settings("orders"), "hb_interval: \"1s\"");
+        TestNode bills = network.start(1, network.settings("bills"), "hb_interval: \"1s\"")
+                .nodes()
+                .get(0);
+        StreamingConnection both = network.open("both");
+        Received billed = subscribe(both, "bills", options());
+        forgeOverlaps(network.connect());
+        await().until(() -> bills.metrics().contains(OVERLAPS)
+                && orders.awaitLeader().metrics().contains(OVERLAPS));
+        AtomicBoolean isOver = new AtomicBoolean();
+        FutureTask<List<Long>> steady = new FutureTask<>(() -> connectPublishAndCloseUntil(isOver));
+        new Thread(steady).start();
+
+        for (int i = 0; i < 3; i++) {
+            TestNode stopped = orders.stopLeader();
+            await().until(() -> orders.awaitLeader().metrics().contains(OVERLAPS));
+            publish(both, "orders", "after " + i);
+            orders.restart(stopped);
+            hearTwoChecksOf(orders.awaitLeader());
+        }
+        isOver.set(true);
+
+        List<Long> millis = steady.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        billed.awaitTexts(
+                IntStream.range(0, millis.size()).mapToObj(Integer::toString).toArray(String[]::new));
+        assertThat(millis).as("an election takes 900 ms or more").allMatch(took -> took < 900);
+        assertThat(orders.awaitLeader().storedMessages()).isEqualTo(3);
+        assertThat(network.lost()).isEmpty();
+    }
+
+    /** Returns how long each round took, in milliseconds. */
+    private List<Long> connectPublishAndCloseUntil(AtomicBoolean isOver) throws Exception {
+        Connection through = network.connect();
+        List<Long> millis = new ArrayList<>();
+        while (!isOver.get()) {
+            long start = System.nanoTime();
+            try (StreamingConnection session = network.open("steady", through)) {
+                publish(session, "bills", Integer.toString(millis.size()));
+            }
+            millis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+        }
+        return millis;
+    }
+
+    /** Answers every check with a conflict on channel x at server evil. */
+    private static void forgeOverlaps(Connection attacker) {
+        byte[] conflict = "\b\4\22\4evil\32\1x".getBytes(StandardCharsets.US_ASCII);
+        attacker.createDispatcher(request -> attacker.publish(request.getReplyTo(), conflict))
+                .subscribe("_STAN.part." + CLUSTER_ID);
+    }
+
+    /** By then the followers have taken over its list. */
+    private void hearTwoChecksOf(TestNode leader) throws Exception {
+        io.nats.client.Subscription checks = network.connect().subscribe("_STAN.part." + CLUSTER_ID);
+        for (int heard = 0; heard < 2; ) {
+            String check = new String(checks.nextMessage(TIMEOUT).getData(), StandardCharsets.ISO_8859_1);
+            heard += check.contains(leader.id() + "@") ? 1 : 0;
+        }
+    }
+
+    @Soak
+    @Test
+    void shouldAddAndRemoveChannelsAtAReloadButNotThoseOfAnotherPartition() throws Exception {
+        TestNode first = network.start(1, network.settings("a", "b")).nodes().get(0);
+        TestNode second = network.start(1, network.settings("z")).nodes().get(0);
+        StreamingConnection publisher = network.open("publisher");
+        subscribe(network.open("subscriber"), "b", options());
+        publish(publisher, "b", "stays");
+
+        second.reload(text -> text.replace(list("z"), list("z", "b")));
+        await().until(() -> second.metrics().contains(OVERLAPS));
+        publish(publisher, "z", "1");
+        publish(publisher, "b", "stays too");
+
+        first.reload(text -> text.replace(list("a", "b"), list("a")));
+        await().until(() -> network.lost().contains("subscriber"));
+        second.reload(text -> text);
+        await().until(() -> !second.metrics().contains(OVERLAPS));
+        Received moved = subscribe(publisher, "b", options().deliverAllAvailable());
+        publish(publisher, "b", "moved");
+
+        moved.awaitTexts("moved");
+        assertThat(first.storedMessages()).isEqualTo(2);
+        assertThat(second.storedMessages()).isEqualTo(2);
+        assertThat(network.lost()).containsExactly("subscriber");
+    }
+
+    @Soak
+    @Test
+    void shouldSubscribeInTheNewSessionOfAClientThatRestartedWhileThePartitionWasDown() throws Exception {
+        TestCluster first = network.start(1, network.settings("a"));
+        network.start(1, network.settings("z"));
+        Connection crashing = network.connect();
+        subscribe(network.open("alice", crashing), "a", options().durableName("d"));
+        first.stopLeader();
+        crashing.close();
+        StreamingConnection alice = network.open("alice");
+        first.restart(first.nodes().get(0));
+
+        Received resumed = subscribe(alice, "a", options().durableName("d"));
+        publish(alice, "a", "1");
+
+        resumed.awaitTexts("1");
+    }
+
+    @Soak
+    @Test
+    void shouldEndOnlyTheClientThatNeedsASessionWhichOnlyTheOldServerKnows() throws Exception {
+        network.keep(network.startOld(network.settings("old"))).awaitOutput(OLD_READY);
+        StreamingConnection bystander = network.open("bystander");
+        RawStanClient user = network.keep(new RawStanClient(network.port(), CLUSTER_ID));
+        user.connect("user");
+        network.start(1, network.settings("new"));
+
+        ByteString connId = ByteString.copyFromUtf8("conn-user");
+        PubMsg message = PubMsg.newBuilder()
+                .setClientId("user")
+                .setConnId(connId)
+                .setGuid("1")
+                .setSubject("new")
+                .build();
+        assertThat(user.publish("new", message).getError()).isEqualTo(StanErrors.INVALID_PUBLISH);
+        String inbox = user.newInbox();
+        BlockingQueue<RawMessage> pongs = user.nats().subscribe(inbox);
+        user.nats()
+                .publish(
+                        user.discoverSubject() + ".pings",
+                        inbox,
+                        Ping.newBuilder().setConnId(connId).build().toByteArray());
+        assertThat(List.of(RawNatsClient.take(pongs, "a response"), RawNatsClient.take(pongs, "another response")))
+                .extracting(pong -> PingResponse.parseFrom(pong.payload()).getError())
+                .containsExactlyInAnyOrder("", StanErrors.REPLACED);
+
+        publish(bystander, "old", "1");
+        assertThat(network.lost()).isEmpty();
+    }
+
+    @Soak
+    @Test
+    void shouldNotStartBesideAServerThatIsNotPartitioned() throws Exception {
+        network.keep(network.startOld(network.settings().subList(0, 1))).awaitOutput(OLD_READY);
+
+        assertThatThrownBy(() -> network.start(1, network.settings("a.>")))
+                .hasStackTraceContaining(
+                        "channel \"a.>\" is served by a server with the same cluster ID that is not partitioned");
+    }
+
+    @Soak
+    @Test
+    void shouldTakeOverOnePartitionOfTheOldServerWhileTheOtherKeepsServing() throws Exception {
+        String monitor = Integer.toString(LoopbackPorts.free(1));
+        network.keep(network.startOld(network.settings("bills"))).awaitOutput(OLD_READY);
+        TestCluster orders = network.start(3, network.settings("orders"), TestCluster.WAIT_FOR_IMPORT);
+        TestNode node = orders.awaitLeader();
+        StreamingConnection bystander;
+        try (ChildProcess old = network.startOld(network.settings("orders"), "-a", "127.0.0.1", "-m", monitor)) {
+            old.awaitOutput(OLD_READY);
+            bystander = network.open("bystander");
+            try (StreamingConnection alice = network.open("alice")) {
+                subscribe(alice, "orders", new Received(), options().durableName("d"))
+                        .close();
+                publish(alice, "orders", "1", "2");
+            }
+            StringWriter out = new StringWriter();
+            String arguments =
+                    "--from %s --monitor http://127.0.0.1:%s --finish --ignore-clients --keep-waiting --peer 127.0.0.1:%d"
+                            .formatted(network.url(), monitor, node.peerPort());
+            int status = new CommandLine(new ImportCommand())
+                    .setOut(new PrintWriter(out))
+                    .execute(arguments.split(" ", -1));
+            assertThat(status).as(out.toString()).isZero();
+            assertThat(Shell.run(node, "open", "--yes").err()).contains("stop the old server");
+        }
+        assertThat(Shell.run(node, "open", "--yes").status()).isZero();
+        orders.awaitReady();
+
+        StreamingConnection alice = network.open("alice");
+        publish(alice, "orders", "3");
+        subscribe(alice, "orders", options().durableName("d")).awaitTexts("1", "2", "3");
+        publish(bystander, "bills", "1");
+        assertThat(network.lost()).isEmpty();
+    }
+
+    @Soak
+    @Test
+    void shouldRefuseOtherChannelsWithoutAnExternalNatsServer() throws Exception {
+        TestCluster alone = network.start(3, List.of("partitioning: true", list("a.*")));
+        StreamingConnection session = network.keep(new StanClients(alone)).open("alice", alone.awaitFollower());
+
+        publish(session, "a.b", "1");
+        assertThatThrownBy(() -> publish(session, "b", "1")).hasMessageContaining("not in this partition");
+        assertThatThrownBy(() -> subscribe(session, "b", options())).hasMessageContaining("not in this partition");
+    }
+
+    private static List<String> clientsOf(TestNode node) {
+        return node.page("/streaming/clientsz").findValuesAsText("id");
+    }
+
+    private static int pendingOf(TestNode node, String channel) {
+        return node.page("/streaming/channelsz?subs=1&channel=" + channel)
+                .at("/subscriptions/0/pending_count")
+                .asInt(-1);
+    }
+}
