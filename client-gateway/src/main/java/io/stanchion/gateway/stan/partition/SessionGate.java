@@ -182,8 +182,7 @@ final class SessionGate implements ReplicatedLog {
         /** A record is kept with the rest of its request, which adds a quarter at most. Names are kept as text. */
         @Override
         public long bytes() {
-            int names =
-                    publication.channel().length() + publication.publisher().length();
+            int names = publication.channel().length() + publication.publisher().length();
             return publication.recordBytes() * 5L / 4 + publication.answerBytes() + 2L * names + id().size();
         }
 
