@@ -28,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     private final Dispatcher replies;
 
     private final LargeMessageMemory largeRequests = new LargeMessageMemory();
+    private volatile BooleanSupplier receivesAcks = () -> true;
 
     private ExternalNats(Connection connection, ConnectionEvents events) {
         this.connection = connection;
@@ -205,10 +207,17 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
         page.forEach(this::publish);
     }
 
+    /** While the condition is false there is no {@link #destination}, so the leader delivers when the acks can reach it. */
+    public void deliverOnlyIf(BooleanSupplier condition) {
+        receivesAcks = condition;
+    }
+
     /** One destination for all subjects, because the interest of clients is unknown. */
     @Override
     public @Nullable Object destination(Subject subject, @Nullable Recipient recipient) {
-        return isConnected() && events.nanosSinceReconnect() >= REJOIN_NANOS ? this : null;
+        return isConnected() && events.nanosSinceReconnect() >= REJOIN_NANOS && receivesAcks.getAsBoolean()
+                ? this
+                : null;
     }
 
     @Override

@@ -25,6 +25,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
     private final StreamObserver<MeshReply> answers;
     private final IncomingLargeMessages large;
     private @Nullable MeshLink caller;
+    private volatile long process;
 
     /** Guarded by {@link #answers}, which other threads use when memory for a large message has become free. */
     private boolean isAnswering = true;
@@ -76,9 +77,15 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
                     Status.FAILED_PRECONDITION.withDescription(objection).asRuntimeException());
             return;
         }
+        process = hello.getProcess();
         caller = mesh.onCaller(this, hello);
         mesh.clocks().heard(hello.getNodeId(), hello.getWallNanos());
         answer(MeshReply.newBuilder().setHello(mesh.self().hello()).build());
+    }
+
+    /** The process that has introduced itself on this stream. Any thread. */
+    long process() {
+        return process;
     }
 
     /** Ends the stream. The peer is notified and may connect again. */

@@ -20,8 +20,6 @@ public final class ServerModes {
             Setting.of(Section.TOP, "cluster", ValueTypes.ANYTHING, null, "");
     public static final Setting<ConfigValue> ROUTES = flag("routes");
     public static final Setting<ConfigValue> NATS_CLUSTER_LISTEN = flag("cluster cluster_listen");
-    public static final Setting<Boolean> PARTITIONING =
-            Setting.of(Section.STREAMING, "partitioning", ValueTypes.BOOL, false, "");
 
     /** The Raft log size for a memory store, where the log competes with the messages for memory, and for the cache of a database. */
     private static final long MEMORY_LOG_BYTES = 64L << 20;
@@ -47,7 +45,7 @@ public final class ServerModes {
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
     public static boolean mayRefuse(Setting<?> setting) {
-        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, PARTITIONING).contains(setting);
+        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN).contains(setting);
     }
 
     /** Sets the defaults that depend on the name of this program or on other values. */
@@ -89,17 +87,6 @@ public final class ServerModes {
         values.check(() -> checkListener(ROUTES, ""));
         values.check(() -> checkListener(NATS_CLUSTER_LISTEN, ""));
         values.check(() -> FaultToleranceSettings.check(values, errors));
-        values.check(this::checkPartitioning);
-    }
-
-    private void checkPartitioning() {
-        if (values.get(PARTITIONING)) {
-            errors.add(
-                    values.locationOf(PARTITIONING),
-                    (isClustered()
-                            ? "stan: channels partitioning in clustering mode is not supported; remove it"
-                            : "channels are not partitioned here; remove it, and let one cluster serve them all"));
-        }
     }
 
     private boolean isClustered() {

@@ -302,6 +302,7 @@ public final class Settings {
     static {
         TABLE.addAll(FaultToleranceSettings.ALL);
         TABLE.addAll(ExternalSettings.ALL);
+        TABLE.add(PartitionSettings.PARTITIONING);
         TABLE.addAll(StoreLimitSettings.ALL);
         TABLE.addAll(SqlSettings.ALL);
     }
