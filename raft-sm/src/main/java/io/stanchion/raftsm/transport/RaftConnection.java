@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +32,7 @@ final class RaftConnection {
     private static final Logger log = LoggerFactory.getLogger(RaftConnection.class);
 
     private final Bootstrap bootstrap;
-    private final InetSocketAddress address;
+    private final Supplier<InetSocketAddress> address;
     private final EventLoop loop;
     private final Consumer<RaftConnection> onOpening;
     private final Map<Long, Pending<?>> pending = new LinkedHashMap<>();
@@ -40,6 +41,7 @@ final class RaftConnection {
     private final Deque<ByteBuf> unsent = new ArrayDeque<>();
 
     private @Nullable Channel channel;
+    private @Nullable InetSocketAddress connectedTo;
     private long lastCallId;
     private long receivedNanos;
 
@@ -75,7 +77,7 @@ final class RaftConnection {
      * @param bootstrap opens connections without the handler for replies
      * @param onOpening makes the first call each time that the connection is opened
      */
-    RaftConnection(Bootstrap bootstrap, EventLoop loop, InetSocketAddress address, Consumer<RaftConnection> onOpening) {
+    RaftConnection(Bootstrap bootstrap, EventLoop loop, Supplier<InetSocketAddress> address, Consumer<RaftConnection> onOpening) {
         this.bootstrap = bootstrap.clone(loop);
         this.loop = loop;
         this.address = address;
@@ -120,6 +122,11 @@ final class RaftConnection {
         return channel != null;
     }
 
+    /** Whether the other server has moved since this connection was opened. */
+    boolean hasOldAddress() {
+        return isOpen() && !address.get().equals(connectedTo);
+    }
+
     void close() {
         if (channel != null) {
             channel.close();
@@ -127,7 +134,8 @@ final class RaftConnection {
     }
 
     private Channel connect() {
-        ChannelFuture connecting = bootstrap.connect(address);
+        connectedTo = address.get();
+        ChannelFuture connecting = bootstrap.connect(connectedTo);
         Channel opening = connecting.channel();
         channel = opening;
         connecting.addListener(done -> {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -47,6 +48,7 @@ final class RaftLink {
     private int polls;
 
     /**
+     * @param address the present address of the other server
      * @param bootstrap opens a connection without the handler for replies
      * @param urgentLoop for heartbeats and votes
      * @param logLoop for entries
@@ -54,7 +56,7 @@ final class RaftLink {
      */
     RaftLink(
             String name,
-            InetSocketAddress address,
+            Supplier<InetSocketAddress> address,
             Bootstrap bootstrap,
             EventLoop urgentLoop,
             EventLoop logLoop,
@@ -140,6 +142,8 @@ final class RaftLink {
         if (isSilent) {
             log.debug("{} is silent; opening a new connection to it", name);
             connection.close();
+        } else if (connection.hasOldAddress()) {
+            connection.close(); // another server may answer there now
         }
         if (isPingDue) {
             callIdly(connection, RaftCall.PING);

@@ -30,6 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -186,20 +187,18 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     }
 
     private RaftLink open(RaftPeer peer) {
+        Supplier<InetSocketAddress> address = () -> addressOf(settings.locator().apply(peer));
+        Bootstrap toPeer = connections.clone().handler(new Outgoing(address));
+        return new RaftLink(
+                peer.getId().toString(), address, toPeer, urgent.next(), entries.next(), () -> isMember(peer.getId()));
+    }
+
+    private static InetSocketAddress addressOf(RaftPeer peer) {
         String address = peer.getAddress();
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon).replaceAll("[\\[\\]]", ""); // an IPv6 address has brackets
         // The name is resolved for each new connection, since the other server may get another address.
-        InetSocketAddress unresolved =
-                InetSocketAddress.createUnresolved(host, Integer.parseInt(address.substring(colon + 1)));
-        Bootstrap toPeer = connections.clone().handler(new Outgoing(unresolved));
-        return new RaftLink(
-                peer.getId().toString(),
-                unresolved,
-                toPeer,
-                urgent.next(),
-                entries.next(),
-                () -> isMember(peer.getId()));
+        return InetSocketAddress.createUnresolved(host, Integer.parseInt(address.substring(colon + 1)));
     }
 
     private boolean isMember(RaftPeerId peer) {
@@ -320,15 +319,16 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
     /** A connection to another server. */
     private final class Outgoing extends ChannelInitializer<SocketChannel> {
-        private final InetSocketAddress address;
+        private final Supplier<InetSocketAddress> peer;
 
-        Outgoing(InetSocketAddress address) {
-            this.address = address;
+        Outgoing(Supplier<InetSocketAddress> peer) {
+            this.peer = peer;
         }
 
         @Override
         protected void initChannel(SocketChannel connection) {
             connected.add(connection);
+            InetSocketAddress address = peer.get();
             settings.security()
                     .map(security -> security.clientTls()
                             .newHandler(connection.alloc(), address.getHostString(), address.getPort()))

@@ -7,6 +7,8 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.apache.ratis.protocol.RaftPeer;
 
 /**
  * The listener and security settings of a Raft server.
@@ -15,10 +17,21 @@ import java.util.Optional;
  * @param port the port to listen on; {@link #NO_PORT} for a server without peers
  * @param sockets the Netty transport
  * @param security empty if only this machine can reach the port
+ * @param locator returns a peer at its present address, which may differ from the address in the log. Called by event loops
  */
-public record TransportSettings(String host, int port, Sockets sockets, Optional<Security> security) {
+public record TransportSettings(
+        String host, int port, Sockets sockets, Optional<Security> security, UnaryOperator<RaftPeer> locator) {
     /** The server does not listen. Any client of an unsecured port can append to the log. */
     public static final int NO_PORT = 0;
+
+    /** For peers that are at the addresses in the log. */
+    public TransportSettings(String host, int port, Sockets sockets, Optional<Security> security) {
+        this(host, port, sockets, security, UnaryOperator.identity());
+    }
+
+    public TransportSettings with(UnaryOperator<RaftPeer> otherLocator) {
+        return new TransportSettings(host, port, sockets, security, otherLocator);
+    }
 
     /**
      * One of Netty's implementations of sockets.

@@ -53,7 +53,7 @@ class RaftLinkTest {
                 });
         link = new RaftLink(
                 "other",
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), other.getLocalPort()),
+                () -> new InetSocketAddress(InetAddress.getLoopbackAddress(), other.getLocalPort()),
                 bootstrap,
                 loops.next(),
                 loops.next(),

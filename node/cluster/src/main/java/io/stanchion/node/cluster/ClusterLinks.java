@@ -350,6 +350,7 @@ public final class ClusterLinks implements Membership.Peers, QuorumMonitor.Conta
                 leader,
                 ConfiguredMembers.self(config).withRaftId(raftId).toProto().toBuilder()
                         .setMoved(moved)
+                        .setDiscovered(config.cluster().discovery().isOn())
                         .setFeatureLevel(FeatureLevel.known())
                         .build());
     }

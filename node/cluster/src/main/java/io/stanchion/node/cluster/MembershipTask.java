@@ -75,7 +75,7 @@ public final class MembershipTask {
     private void warnOfOtherMembers() {
         List<GroupMember> inLog = raft.members();
         List<GroupMember> inFile = ConfiguredMembers.all(config);
-        if (!inLog.isEmpty() && !areSame(inFile, inLog)) {
+        if (!config.cluster().discovery().isOn() && !inLog.isEmpty() && !areSame(inFile, inLog)) {
             log.warn(
                     "the peers in the configuration are not the members of the cluster, which count: configured={} members={}",
                     inFile,

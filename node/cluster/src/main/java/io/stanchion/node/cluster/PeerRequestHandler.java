@@ -1,6 +1,7 @@
 package io.stanchion.node.cluster;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.node.cluster.discovery.Discovery;
 import io.stanchion.node.cluster.leader.RaftAdmin;
 import io.stanchion.node.cluster.membership.Membership;
 import io.stanchion.node.cluster.membership.PeerWatermarks;
@@ -16,6 +17,7 @@ import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.peer.ChangeReply;
 import io.stanchion.proto.peer.ChangeRequest;
 import io.stanchion.proto.peer.Member;
+import io.stanchion.proto.peer.NodeReport;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.proto.peer.Watermark;
@@ -36,6 +38,7 @@ public final class PeerRequestHandler implements PeerService {
     private final DataDirectory data;
     private final StanchionStateMachine machine;
     private final Membership membership;
+    private final Discovery discovery;
     private final JoinValidator joinValidator;
     private final Supplier<String> notReadyReason;
     private final BooleanSupplier isDiskShort;
@@ -52,6 +55,7 @@ public final class PeerRequestHandler implements PeerService {
             RaftNode raft,
             RaftAdmin group,
             Membership membership,
+            Discovery discovery,
             JoinValidator joinValidator,
             PeerWatermarks watermarks,
             Supplier<String> notReadyReason,
@@ -66,6 +70,7 @@ public final class PeerRequestHandler implements PeerService {
         this.data = data;
         this.machine = machine;
         this.membership = membership;
+        this.discovery = discovery;
         this.joinValidator = joinValidator;
         this.notReadyReason = notReadyReason;
         this.isDiskShort = isDiskShort;
@@ -97,6 +102,8 @@ public final class PeerRequestHandler implements PeerService {
         return PeerStateReply.newBuilder()
                 .setAwaited(isAwaited)
                 .setKnown(!isAwaited && data.remember(nodeId, directoryId))
+                .setNodeId(data.nodeId())
+                .setGroupId(discovery.groupId())
                 .setDirectoryId(data.directoryId())
                 .setKeyCheck(data.keyCheck())
                 .setLeader(raft.leader())
@@ -116,6 +123,11 @@ public final class PeerRequestHandler implements PeerService {
     }
 
     @Override
+    public NodeReport discover(NodeReport caller) throws IOException {
+        return discovery.answer(caller);
+    }
+
+    @Override
     public void removeVoter(String nodeId) throws IOException {
         running().removeVoter(nodeId);
     }
@@ -126,6 +138,8 @@ public final class PeerRequestHandler implements PeerService {
         joinValidator.refuseOutdated("node " + member.nodeId(), place.getFeatureLevel());
         if (place.getMoved()) {
             running().move(member);
+        } else if (place.getDiscovered()) {
+            running().admit(member);
         } else {
             running().add(member);
         }

@@ -11,6 +11,7 @@ import io.stanchion.proto.peer.BackupRequest;
 import io.stanchion.proto.peer.ChangeReply;
 import io.stanchion.proto.peer.ChangeRequest;
 import io.stanchion.proto.peer.CheckpointChunk;
+import io.stanchion.proto.peer.NodeReport;
 import io.stanchion.proto.peer.PeerGrpc;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.proto.peer.StatusRequest;
@@ -21,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Calls from the operator's command line to a node. Each call opens its own connection and blocks. */
+/** Calls to a node by its address, mostly from the operator's command line. Each call opens its own connection and blocks. */
 public final class AdminCalls {
     private static final long STATUS_MILLIS = 3_000;
 
@@ -67,6 +68,11 @@ public final class AdminCalls {
     /** @throws IOException if the node does not answer; what it refuses is a reply */
     public AdminReply sendAdminRequest(String host, int port, AdminRequest request) throws IOException {
         return call(host, port, ADMIN_MILLIS, node -> node.admin(request));
+    }
+
+    /** Exchanges reports with a node that may or may not belong to the caller's cluster. */
+    public NodeReport discover(String host, int port, NodeReport own) throws IOException {
+        return call(host, port, FIRST_MILLIS, node -> node.discover(own));
     }
 
     /** Receives the chunks of a backup in order. */

@@ -81,9 +81,13 @@ public final class PeerCalls implements CheckpointSource {
         ManagedChannel channel = channel(nodeId);
         try {
             channel.resetConnectBackoff();
-            return PeerGrpc.newBlockingStub(channel)
+            PeerStateReply reply = PeerGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(PEER_STATE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                     .peerState(request);
+            if (!reply.getNodeId().isEmpty() && !reply.getNodeId().equals(nodeId)) {
+                throw new IOException("node " + reply.getNodeId() + " answers at the address of node " + nodeId);
+            }
+            return reply;
         } catch (StatusRuntimeException e) {
             throw failed(nodeId, e);
         }

@@ -70,6 +70,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
     private final Readiness readiness;
+    private final AddressBook addresses = new AddressBook();
     private final AtomicLong leadershipTransfers = new AtomicLong();
     private volatile @Nullable RaftServer server;
     private volatile RaftServer.@Nullable Division division;
@@ -114,7 +115,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         RaftProperties properties = RatisProperties.of(settings, machine.logBudget(), data.raft());
         TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort());
         RaftServer built = RaftServer.newBuilder()
-                .setParameters(RaftTransport.use(properties, transport))
+                .setParameters(RaftTransport.use(properties, transport.with(addresses::relocate)))
                 .setServerId(RaftPeerId.valueOf(raftId))
                 .setGroup(RaftGroup.valueOf(groupId, voters))
                 .setStateMachine(machine)
@@ -351,9 +352,13 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
             return List.of();
         }
         return running.getRaftConf().getCurrentPeers().stream()
-                .map(GroupMember::of)
+                .map(addresses::locate)
                 .sorted(Comparator.comparing(GroupMember::nodeId))
                 .toList();
+    }
+
+    public AddressBook addresses() {
+        return addresses;
     }
 
     /** Whether this node knows that the list in {@link #members} is committed. */

@@ -331,6 +331,11 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         identity.change(self -> self.with(Stage.MOVING).with(newName(self, address)));
     }
 
+    /** Assigns a new peer ID to a node that has no log. */
+    public void renewRaftId(String address) throws DataDirectoryException {
+        identity.change(self -> self.with(newName(self, address)));
+    }
+
     private static Identity.PeerId newName(Identity self, String address) {
         return new Identity.PeerId(RaftIds.newId(self.owner().nodeId()), address);
     }

@@ -6,11 +6,12 @@ import java.util.List;
  * The nodes that share one Raft log.
  *
  * @param nodeId the ID of this node
- * @param members all nodes, including this one; only this node if it is standalone
+ * @param members all nodes, including this one; only this node if it is standalone or discovers the others
  * @param listenHost the address on which the other nodes reach this node
  * @param allowsAddRemoveNode whether clients may request membership changes
  * @param compareMillis interval between two comparisons of the replicas; 0 disables them
  * @param security authentication on the node-to-node ports
+ * @param discovery how a node without a list of members finds the others
  */
 public record ClusterConfig(
         String nodeId,
@@ -19,7 +20,8 @@ public record ClusterConfig(
         ElectionTimeouts elections,
         boolean allowsAddRemoveNode,
         long compareMillis,
-        PeerSecurity security) {
+        PeerSecurity security,
+        DiscoveryConfig discovery) {
     /** The node ID of a server without a cluster. */
     public static final String STANDALONE_NODE_ID = "single";
 
@@ -31,9 +33,9 @@ public record ClusterConfig(
      */
     public record Member(String nodeId, String host, int peerPort, int raftPort) {}
 
-    /** Whether there is no other node. */
+    /** Whether there is no other node, and none can join. */
     public boolean isStandalone() {
-        return members.size() == 1;
+        return members.size() == 1 && !discovery.isOn();
     }
 
     /** Whether a cluster is configured. Monitoring shows it as a cluster even if it has only one member. */

@@ -12,12 +12,14 @@ import java.util.List;
  * The part of a node's configuration that commands need to reach the node.
  *
  * @param members as in {@link ClusterConfig}
+ * @param isStandalone as in {@link ClusterConfig}
  * @param directory the data directory; ignored for a store in memory
  */
 public record NodeContact(
         String clusterId,
         Member self,
         List<Member> members,
+        boolean isStandalone,
         String listenHost,
         PeerSecurity security,
         NodeConfig.Store store,
@@ -29,19 +31,15 @@ public record NodeContact(
                 config.streaming().clusterId(),
                 cluster.self(),
                 cluster.members(),
+                cluster.isStandalone(),
                 cluster.listenHost(),
                 cluster.security(),
                 config.store(),
                 config.streaming().directory());
     }
 
-    /** Whether there is no other node. */
-    public boolean isStandalone() {
-        return members.size() == 1;
-    }
-
     public NodeContact with(PeerSecurity renewed) {
-        return new NodeContact(clusterId, self, members, listenHost, renewed, store, directory);
+        return new NodeContact(clusterId, self, members, isStandalone, listenHost, renewed, store, directory);
     }
 
     /** Includes the secret of the cluster. File names are made absolute. */
@@ -52,6 +50,7 @@ public record NodeContact(
         for (Member member : members) {
             write(member, out);
         }
+        out.writeBoolean(isStandalone);
         out.writeUTF(listenHost);
         security.writeTo(out);
         out.writeUTF(store.name());
@@ -74,6 +73,7 @@ public record NodeContact(
                 clusterId,
                 self,
                 members,
+                in.readBoolean(),
                 in.readUTF(),
                 PeerSecurity.readFrom(in),
                 NodeConfig.Store.valueOf(in.readUTF()),

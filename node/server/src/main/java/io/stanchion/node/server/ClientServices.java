@@ -165,6 +165,7 @@ final class ClientServices {
             ExternalNats nats = closeStack.add(
                     "connection to NATS", ExternalClientAccess.connect(config, member.reports()::onFault));
             this.bus = nats;
+            member.discovery().announceOn(nats);
             this.paths = closeStack.add("requests", newPaths(accounts));
             this.access = new ExternalClientAccess(
                     config,
@@ -174,7 +175,7 @@ final class ClientServices {
                     new AdminCalls(links.tls()),
                     replica.log(),
                     timers,
-                    replica.importWait()::isWaiting,
+                    () -> replica.importWait().isWaiting() || member.isForming(),
                     admitting -> newService(QualifiedName.HOME, admitting, () -> true));
             this.own = null;
             this.gateway = NatsServer.withoutClients(config.gateway(), accounts);

@@ -16,6 +16,7 @@ import io.stanchion.node.cluster.PeerRequestHandler;
 import io.stanchion.node.cluster.Quarantine;
 import io.stanchion.node.cluster.QuarantinedException;
 import io.stanchion.node.cluster.QuorumMonitor;
+import io.stanchion.node.cluster.discovery.Discovery;
 import io.stanchion.node.cluster.leader.LatencyMonitor;
 import io.stanchion.node.cluster.membership.ConfiguredMembers;
 import io.stanchion.node.cluster.membership.Membership;
@@ -23,6 +24,7 @@ import io.stanchion.node.cluster.membership.PeerWatermarks;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.digest.ReplicaComparison;
+import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
@@ -56,6 +58,7 @@ final class ClusterMember {
 
     private final DiskSpaceMonitor disk;
     private final PeerWatermarks watermarks;
+    private final Discovery discovery;
     private final Membership membership;
     private final Quarantine quarantine;
     private final ReplicaComparison comparison;
@@ -83,8 +86,17 @@ final class ClusterMember {
         this.closeStack = closeStack;
         this.disk = storage.space();
         this.watermarks = new PeerWatermarks(data);
+        this.discovery = closeStack.add(
+                "discovery",
+                new Discovery(
+                        config,
+                        ConfiguredMembers.all(config),
+                        data,
+                        replica.raft(),
+                        new Discovery.Links(new AdminCalls(links.tls()), links::isConnected, this::onDiscovered),
+                        events));
         this.membership = new Membership(
-                data, ConfiguredMembers.self(config), links.peerAddresses(), links, closeStack::isClosing);
+                data, ConfiguredMembers.self(config), links.peerAddresses(), links, closeStack::isClosing, discovery);
         this.quarantine = new Quarantine(
                 data, new OtherVoters(replica.raft(), links, data), new QuarantinedNode(), closeStack::isClosing);
         this.comparison = new ReplicaComparison(
@@ -109,6 +121,11 @@ final class ClusterMember {
         replicaEvents.register(reports);
     }
 
+    private void onDiscovered(List<GroupMember> members) {
+        links.peerAddresses().discover(members);
+        reports.onMembersChanged();
+    }
+
     /** The actions that a quarantine takes on this node. */
     private final class QuarantinedNode implements Quarantine.Node {
         @Override
@@ -130,7 +147,12 @@ final class ClusterMember {
     /** Opens the peer port and connects to the other nodes. At this stage they can only query which nodes this node remembers. */
     void connectToPeers(HealthCheck healthCheck, AdminService admin) throws IOException {
         AdminAddressFile.delete(data.root()); // left by the last start; commands wait until a new file exists
+        discovery.open();
         links.start(newRequestHandler(healthCheck, admin));
+        if (discovery.isOn()) {
+            var unused = timers.scheduleWithFixedDelay(
+                    new PeriodicTask("discovery", discovery::poll), 0, Discovery.POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Opens the loopback admin port if this node is standalone. Runs in the background, because it loads many classes. */
@@ -149,6 +171,7 @@ final class ClusterMember {
                 replica.raft(),
                 replica.group(),
                 membership,
+                discovery,
                 links.joinValidator(replica.machine()::featureLevel),
                 watermarks,
                 healthCheck::notReadyReason,
@@ -264,6 +287,15 @@ final class ClusterMember {
         latencyMonitor.announceStop();
         links.announce(ClientAddresses.NONE);
         replica.group().transferLeadership();
+    }
+
+    /** Whether this node is one of a new cluster that may not have the expected size yet. It serves no clients then. */
+    boolean isForming() {
+        return discovery.isOn() && discovery.isNewcomer();
+    }
+
+    Discovery discovery() {
+        return discovery;
     }
 
     Membership membership() {

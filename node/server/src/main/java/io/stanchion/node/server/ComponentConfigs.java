@@ -46,6 +46,7 @@ final class ComponentConfigs {
                 cluster.nodeId(),
                 cluster.isStandalone() ? "127.0.0.1" : cluster.listenHost(),
                 ConfiguredMembers.all(config),
+                cluster.discovery().isOn(),
                 config.store() == NodeConfig.Store.FILE,
                 cluster.elections());
     }

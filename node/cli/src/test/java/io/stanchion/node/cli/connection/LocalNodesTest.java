@@ -31,6 +31,7 @@ class LocalNodesTest {
                 clusterId,
                 members.get(0),
                 members,
+                members.size() == 1,
                 listenHost,
                 PeerSecurity.NONE,
                 NodeConfig.Store.FILE,

@@ -1,5 +1,6 @@
 package io.stanchion.node.cluster.leader;
 
+import io.stanchion.node.raft.AddressBook;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,9 +15,9 @@ import org.apache.ratis.protocol.RaftPeer;
  * @param all in the order of their node IDs, a member that was just added last
  */
 record MemberList(List<GroupMember> all) {
-    static MemberList of(Collection<RaftPeer> peers) {
+    static MemberList of(Collection<RaftPeer> peers, AddressBook addresses) {
         return new MemberList(peers.stream()
-                .map(GroupMember::of)
+                .map(addresses::locate)
                 .sorted(Comparator.comparing(GroupMember::nodeId))
                 .toList());
     }
@@ -49,6 +50,15 @@ record MemberList(List<GroupMember> all) {
         return all.stream()
                 .anyMatch(member -> member.hasSameAddress(wanted)
                         && (wanted.raftId().isEmpty() || wanted.raftId().equals(member.raftId())));
+    }
+
+    /** The IDs of the members that have the node ID or the peer port of another node. */
+    List<String> displacedBy(GroupMember joining) {
+        return all.stream()
+                .filter(member -> member.nodeId().equals(joining.nodeId())
+                        || (member.host().equals(joining.host()) && member.peerPort() == joining.peerPort()))
+                .map(GroupMember::nodeId)
+                .toList();
     }
 
     void requireMember(String nodeId) throws IOException {

@@ -133,6 +133,31 @@ public final class RaftAdmin {
     }
 
     /**
+     * Adds a node that has discovered the cluster. A silent member with its node ID or address is the same node before it lost its disk, and
+     * is replaced in the same step.
+     *
+     * @throws IOException as {@link #add}, and if such a member still answers
+     */
+    public void admit(GroupMember joining) throws IOException {
+        RaftServer.Division running = RaftAdminRequest.leading(node);
+        MemberList present = members(running);
+        if (present.contains(joining)) {
+            return;
+        }
+        List<String> displaced = present.displacedBy(joining);
+        MemberList left = present;
+        for (String nodeId : displaced) {
+            if (nodeId.equals(selfId)) {
+                throw new IOException("the leader has this node ID or address itself; give each node its own");
+            }
+            requireGone(running, nodeId);
+            left = left.without(nodeId);
+        }
+        change(present, left.with(joining));
+        log.info("a member is in the group node={} replaced={} members={}", joining, displaced, left.with(joining));
+    }
+
+    /**
      * Changes the address of a member. A new address needs a new peer ID, so this replaces the old entry of the member in one step.
      *
      * @throws IOException as {@link #add}, and if the node is not a member
@@ -270,8 +295,8 @@ public final class RaftAdmin {
         return absent(running, members(running));
     }
 
-    private static MemberList members(RaftServer.Division running) {
-        return MemberList.of(running.getRaftConf().getCurrentPeers());
+    private MemberList members(RaftServer.Division running) {
+        return MemberList.of(running.getRaftConf().getCurrentPeers(), node.addresses());
     }
 
     /** Compare-and-set: fails if the Raft configuration has changed meanwhile. */

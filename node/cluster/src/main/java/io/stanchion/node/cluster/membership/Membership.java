@@ -1,5 +1,6 @@
 package io.stanchion.node.cluster.membership;
 
+import io.stanchion.node.cluster.discovery.Discovery;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.LogCheck;
@@ -15,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * acknowledged messages. Such a node takes three steps: it asks the leader to remove it from the group, it starts without data, and it asks
  * the leader to add it again. Ratis makes it a voter only when its log has caught up.
  *
- * <p>A node that was never a member also starts without a vote. It waits until an operator adds it with {@code stanchion cluster add}.
+ * <p>A node that was never a member also starts without a vote. It waits until an operator adds it with {@code stanchion cluster add}. With
+ * auto configuration it asks the leader itself, see {@link AutoJoin}.
  */
 public final class Membership {
     private static final Logger log = LoggerFactory.getLogger(Membership.class);
@@ -47,6 +50,10 @@ public final class Membership {
     private final EncryptionKeyCheck keys;
     private final PeerProbe peerProbe;
     private final MembershipMonitor monitor;
+
+    /** Null if the configuration lists the peers. */
+    private final @Nullable AutoJoin autoJoin;
+
     private volatile String waitingFor = "";
 
     /** The questions that this node asks other nodes. Every call blocks, with a timeout. */
@@ -86,6 +93,36 @@ public final class Membership {
             Peers peers,
             BooleanSupplier stopped,
             Duration timeout) {
+        this(data, self, others, peers, stopped, timeout, null);
+    }
+
+    /** For a node that uses auto configuration if the discovery is on. */
+    public Membership(
+            DataDirectory data,
+            GroupMember self,
+            PeerAddresses others,
+            Peers peers,
+            BooleanSupplier stopped,
+            Discovery discovery) {
+        this(
+                data,
+                self,
+                others,
+                discovery.isOn() ? new SameGroupPeers(peers, discovery::groupId) : peers,
+                stopped,
+                TIMEOUT,
+                discovery.isOn() ? discovery : null);
+    }
+
+    private Membership(
+            DataDirectory data,
+            GroupMember self,
+            PeerAddresses others,
+            Peers peers,
+            BooleanSupplier stopped,
+            Duration timeout,
+            @Nullable Discovery discovery) {
+        this.autoJoin = discovery == null ? null : new AutoJoin(discovery, data, stopped, this::waitFor);
         this.timeoutNanos = timeout.toNanos();
         this.data = data;
         this.self = self;
@@ -149,7 +186,13 @@ public final class Membership {
             throw new RemovedNodeException(data.root());
         }
         followLog();
-        refuseStandalone();
+        if (autoJoin == null) {
+            refuseStandalone();
+        } else if (!autoJoin.hasCluster()) {
+            return autoJoin.search();
+        } else if (others.all().isEmpty() && !isNonMember()) {
+            autoJoin.resumeAlone();
+        }
         if (!data.quarantineReason().isEmpty()) {
             leaveWithoutData();
             return false;
@@ -282,7 +325,7 @@ public final class Membership {
         if (rollbackDetector.peersHaveWatermark()) {
             log.warn("this data directory predates this node's membership; the node must rejoin the cluster");
             beginAnew();
-        } else {
+        } else if (autoJoin == null) { // discovery finds a node at a new address under its old peer ID
             data.join(self.toString());
         }
     }
@@ -361,6 +404,9 @@ public final class Membership {
      * new node waits for an operator. Blocks until the node is a member.
      */
     public void complete(GroupRole role) throws IOException, InterruptedException {
+        if (autoJoin != null && (data.stage() == DataDirectory.Stage.NEW || waitsToBeAdded())) {
+            autoJoin.awaitMembers(() -> askToJoin(role));
+        }
         switch (data.stage()) {
             case REJOINING -> {
                 String reason = data.lastReason();
@@ -380,7 +426,7 @@ public final class Membership {
                 log.info("the cluster knows the new address of this node");
             }
             case JOINING -> {
-                while (!isAdded(role)) {
+                while (autoJoin == null && !isAdded(role)) {
                     if (stopped.getAsBoolean()) {
                         return;
                     }
@@ -416,6 +462,15 @@ public final class Membership {
                 && leaders.getMembersList().stream()
                         .anyMatch(member -> member.getNodeId().equals(data.nodeId())
                                 && member.getRaftId().equals(data.raftId()));
+    }
+
+    /** Makes one attempt. Returns what this node waits for; empty if it is a member. */
+    private String askToJoin(GroupRole role) throws IOException {
+        if (!waitsToBeAdded() || isAdded(role)) {
+            return "";
+        }
+        String refusal = peerProbe.refusalOf(this::beAdmitted);
+        return "waiting for the leader to add this node" + (refusal == null || refusal.isEmpty() ? "" : "; " + refusal);
     }
 
     private void beAdmitted(String leader) throws IOException {

@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 
 /**
  * The addresses of the other nodes. There are three sources; a later one takes precedence: the configuration file, this node's Raft log,
- * and members reported by a node that sees a leader. Such reports are dropped as soon as this node's own log advances. Thread-safe.
+ * and members reported by a node that sees a leader. Such reports are dropped as soon as this node's own log advances. With auto configuration,
+ * discovery adds members, and corrects the addresses of all three. Thread-safe.
  */
 public final class PeerAddresses {
     private final String selfId;
@@ -22,6 +23,7 @@ public final class PeerAddresses {
     private final Lock changing = new ReentrantLock();
     private volatile Map<String, GroupMember> inLog = Map.of();
     private volatile Map<String, GroupMember> reported = Map.of();
+    private volatile Map<String, GroupMember> discovered = Map.of();
 
     /** The result of {@link #members}, cached because the leader reads it for each log entry. */
     private volatile List<String> members;
@@ -84,12 +86,23 @@ public final class PeerAddresses {
         Map<String, GroupMember> all = new LinkedHashMap<>(inFile);
         inLog.forEach((id, peer) -> all.merge(id, peer, PeerAddresses::latter));
         reported.forEach((id, peer) -> all.merge(id, peer, PeerAddresses::latter));
+        discovered.forEach((id, peer) -> all.merge(id, peer, PeerAddresses::relocated));
         return all;
+    }
+
+    /** A discovered address is that of one peer ID. The node may have returned under another ID, at another address. */
+    private static GroupMember relocated(GroupMember known, GroupMember discovered) {
+        return known.raftId().equals(discovered.raftId()) ? discovered : known;
     }
 
     /** Entries of early versions have no peer port; then the address of the lower-priority source is kept. */
     private static GroupMember latter(GroupMember former, GroupMember latter) {
         return latter.peerPort() > 0 ? latter : former;
+    }
+
+    /** Adopts the members that discovery knows, at their present addresses. */
+    public void discover(Collection<GroupMember> members) {
+        change(() -> discovered = byId(members));
     }
 
     /** Adopts the members from this node's log. An empty list changes nothing. */

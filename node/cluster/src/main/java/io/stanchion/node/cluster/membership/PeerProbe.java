@@ -113,7 +113,8 @@ final class PeerProbe {
     /**
      * Makes one attempt. Returns null if a leader has fulfilled the request, the reason if it refused, and an empty text without a leader.
      */
-    private @Nullable String refusalOf(LeaderRequest request) {
+    @Nullable
+    String refusalOf(LeaderRequest request) {
         String refusal = "";
         for (String other : others.all()) {
             try {

@@ -224,7 +224,9 @@ public final class MeshLink implements AutoCloseable {
         }
         stream = new Stream();
         PeerGrpc.newStub(channel).withExecutor(Runnable::run).mesh(stream);
-        stream.send(MeshFrame.newBuilder().setHello(self.get().hello()).build());
+        stream.send(MeshFrame.newBuilder()
+                .setHello(self.get().hello().toBuilder().setCallee(nodeId))
+                .build());
     }
 
     private void onHello(Stream answered) {

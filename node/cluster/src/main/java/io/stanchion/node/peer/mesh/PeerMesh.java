@@ -219,6 +219,9 @@ public final class PeerMesh implements AutoCloseable {
         if (!hello.getClusterId().equals(self.clusterId())) {
             return "this is a node of cluster " + self.clusterId() + ", not of " + hello.getClusterId();
         }
+        if (!hello.getCallee().isEmpty() && !hello.getCallee().equals(self.nodeId())) {
+            return "this is node " + self.nodeId() + ", not " + hello.getCallee();
+        }
         if (!links.containsKey(hello.getNodeId())) {
             return "node " + hello.getNodeId() + " is not among the peers of node " + self.nodeId();
         }

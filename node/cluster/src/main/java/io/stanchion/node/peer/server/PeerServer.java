@@ -31,6 +31,7 @@ import io.stanchion.proto.peer.MemberReply;
 import io.stanchion.proto.peer.MemberRequest;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.MeshReply;
+import io.stanchion.proto.peer.NodeReport;
 import io.stanchion.proto.peer.PeerGrpc;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.PeerStateRequest;
@@ -80,7 +81,7 @@ public final class PeerServer implements AutoCloseable {
             started.server.start();
         } catch (IOException e) {
             throw new BindFailedException(
-                    "peers", host, port, "streaming.cluster.listen", "streaming.cluster.peers", e);
+                    "peers", host, port, "streaming.cluster.listen", "streaming.cluster.peers, or -cluster without peers", e);
         }
         return started;
     }
@@ -224,6 +225,21 @@ public final class PeerServer implements AutoCloseable {
                 caller.onError(Status.UNAVAILABLE
                         .withDescription(String.valueOf(e.getMessage()))
                         .asRuntimeException());
+            }
+        }
+
+        @Override
+        public void discover(NodeReport report, StreamObserver<NodeReport> caller) {
+            String objection = objection(report.getClusterId());
+            if (!objection.isEmpty()) {
+                caller.onError(refusal(objection));
+                return;
+            }
+            try {
+                caller.onNext(ports.discover(report));
+                caller.onCompleted();
+            } catch (IOException e) {
+                caller.onError(refusal(String.valueOf(e.getMessage())));
             }
         }
 

@@ -7,6 +7,7 @@ import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.peer.ChangeReply;
 import io.stanchion.proto.peer.ChangeRequest;
 import io.stanchion.proto.peer.Member;
+import io.stanchion.proto.peer.NodeReport;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.proto.peer.Watermark;
@@ -43,6 +44,11 @@ public interface PeerService {
     public default PeerStateReply exchangeWatermark(String nodeId, String directoryId, Watermark reported)
             throws IOException {
         return PeerStateReply.getDefaultInstance();
+    }
+
+    /** Answers the report of a node that uses auto configuration with that of this node. */
+    default NodeReport discover(NodeReport caller) throws IOException {
+        return NodeReport.getDefaultInstance();
     }
 
     /** Removes a node that has lost its data from the Raft group. Blocks until that is done. */

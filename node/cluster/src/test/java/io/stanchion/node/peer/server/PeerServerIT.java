@@ -78,7 +78,8 @@ class PeerServerIT {
                         Meshes.withoutPeers(MeshNode.CLUSTER)))
                 .hasMessage(
                         "cannot listen for peers on " + leader.host() + ":" + leader.port()
-                                + ": the port is taken; stop what listens there, or choose another with streaming.cluster.peers");
+                                + ": the port is taken; stop what listens there, or choose another with streaming.cluster.peers,"
+                                + " or -cluster without peers");
         assertThatThrownBy(() -> PeerServer.start(
                         MeshNode.CLUSTER,
                         "192.0.2.1",

@@ -21,7 +21,7 @@ public final class UnsupportedSettings {
     private static final String DATABASE = "no effect here: messages are in a database that needs no such tuning";
     private static final String ONE_LOG =
             "no effect here: nodes share one log, and it is cut by size; see raft_log_budget";
-    private static final String MESH = "no effect here: the nodes in streaming.cluster.peers are linked automatically";
+    private static final String MESH = "no effect here: the nodes of a cluster are linked automatically";
     private static final String NO_JETSTREAM =
             "JetStream is not supported; remove it, or run a nats-server beside this one";
     private static final String NO_SQL = "SQL stores are not supported; remove it, and use store: file with a dir";
@@ -154,7 +154,8 @@ public final class UnsupportedSettings {
         ALL.add(new UnsupportedSetting<>(ServerModes.NATS_CLUSTER, false, always("")));
         ALL.add(new UnsupportedSetting<>(ServerModes.ROUTES, false, always("")));
         ALL.add(new UnsupportedSetting<>(ServerModes.NATS_CLUSTER_LISTEN, false, always("")));
-        warnFlag("cluster_name cluster_advertise", ValueTypes.TEXT, MESH);
+        ALL.add(new UnsupportedSetting<>(ServerModes.NATS_CLUSTER_ADVERTISE, false, always("")));
+        warnFlag("cluster_name", ValueTypes.TEXT, MESH);
         warnFlag("connect_retries", ValueTypes.NUMBER, MESH);
         warnFlag(
                 "no_advertise",
@@ -179,12 +180,6 @@ public final class UnsupportedSettings {
 
     private static void cluster() {
         Section in = Section.CLUSTER;
-        warn(
-                in,
-                "bootstrap",
-                ValueTypes.BOOL,
-                on("no effect here: no node is special, all list all members in streaming.cluster.peers"),
-                "cluster_bootstrap");
         warn(
                 in,
                 "log_path",

@@ -123,6 +123,7 @@ public final class ConfigLoader {
         ConfigErrors errors = new ConfigErrors();
         SettingValues values = new SettingValues();
         readFile(file, FileScope.BOTH, values, errors);
+        values.check(() -> PeerSecuritySettings.adoptEnvironment(values, environment));
         if (!errors.isEmpty() && !PeerSecuritySettings.areComplete(values)) {
             throw new InvalidConfigException(errors.lines());
         }
@@ -178,6 +179,7 @@ public final class ConfigLoader {
             values.check(() -> encryption.resolve(errors));
             values.check(() -> LoginSettings.adoptFlags(values, errors));
             values.check(() -> OperatorSettings.settle(values));
+            values.check(() -> PeerSecuritySettings.adoptEnvironment(values, environment));
             ServerModes serverModes = new ServerModes(values, errors, program);
             serverModes.addDefaults();
             serverModes.check();

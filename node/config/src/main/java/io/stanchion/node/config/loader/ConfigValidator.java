@@ -1,6 +1,7 @@
 package io.stanchion.node.config.loader;
 
 import io.stanchion.node.config.compat.PeersSuggestion;
+import io.stanchion.node.config.discovery.AutoConfiguration;
 import io.stanchion.node.config.settings.AccountSettings;
 import io.stanchion.node.config.settings.ChannelSections;
 import io.stanchion.node.config.settings.ClusterSettings;
@@ -16,7 +17,6 @@ import io.stanchion.node.config.settings.StoreLimitSettings;
 import io.stanchion.node.config.settings.WebSocketSettings;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.GoDuration;
-import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.Peers;
 import java.time.Duration;
@@ -118,12 +118,12 @@ final class ConfigValidator {
                     values.locationOf(ClusterSettings.PEERS),
                     "peers without a cluster; add -clustered, or remove them");
         } else if (isClustered && !hasPeers) {
-            SourceLocation location =
-                    values.locationOf(peers == null ? ClusterSettings.CLUSTERED : ClusterSettings.PEERS);
-            errors.add(location, key, "is missing; list all members, this one too, like [\"a=10.0.0.1:6222\", ...]");
+            AutoConfiguration.check(values, NodeConfigBuilder.directory(values), errors);
+            return;
         } else if (isClustered && peers != null) {
             checkPeers(key, peers);
         }
+        AutoConfiguration.warnOfUnused(values, errors);
     }
 
     private void checkPeers(String key, Peers peers) {

@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.ClusterConfig.Member;
+import io.stanchion.node.config.DiscoveryConfig;
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.node.config.EncryptionConfig;
 import io.stanchion.node.config.NodeConfig;
@@ -22,6 +23,7 @@ import io.stanchion.node.config.StreamingConfig.Disk;
 import io.stanchion.node.config.StreamingConfig.Heartbeats;
 import io.stanchion.node.config.StreamingConfig.Limits;
 import io.stanchion.node.config.StreamingConfig.LogBudget;
+import io.stanchion.node.config.discovery.AutoConfiguration;
 import io.stanchion.node.config.settings.AccountSettings;
 import io.stanchion.node.config.settings.AdminSettings;
 import io.stanchion.node.config.settings.ChannelSections;
@@ -53,19 +55,25 @@ final class NodeConfigBuilder {
     static final String STANDALONE = ClusterConfig.STANDALONE_NODE_ID;
 
     private static final String DIRECTORY = "stanchion-data";
+    private static final String UNNAMED_NODE = "node";
     private static final String LOOPBACK = "127.0.0.1";
 
     private final SettingValues values;
     private final EncryptionConfig encryption;
     private final List<String> warnings;
+    private final Path directory;
 
     NodeConfigBuilder(SettingValues values, EncryptionConfig encryption, List<String> warnings) {
         this.values = values;
         this.encryption = encryption;
         this.warnings = warnings;
+        this.directory = directory(values);
     }
 
     NodeConfig build(List<String> configFiles) {
+        if (isClustered() && values.get(ClusterSettings.NODE_ID).isEmpty()) {
+            values.put(ClusterSettings.NODE_ID, AutoConfiguration.nodeIdOf(directory), SourceLocation.unknown("node_id"));
+        }
         return new NodeConfig(
                 gateway(),
                 AccountSettings.build(values),
@@ -157,7 +165,7 @@ final class NodeConfigBuilder {
     private StreamingConfig streaming() {
         return new StreamingConfig(
                 values.get(Settings.CLUSTER_ID),
-                directory().toAbsolutePath().normalize(),
+                directory,
                 directoryLocation(),
                 values.get(Settings.DISCOVER_PREFIX),
                 values.get(Settings.WAIT_FOR_IMPORT),
@@ -207,16 +215,21 @@ final class NodeConfigBuilder {
     /**
      * The default is named after cluster and node, so that two nodes started in the same working directory use different data directories.
      */
-    private Path directory() {
+    static Path directory(SettingValues values) {
         String given = values.get(Settings.DIR);
-        if (!given.isEmpty()) {
-            return Path.of(given);
+        Path path = given.isEmpty() ? Path.of(DIRECTORY, values.get(Settings.CLUSTER_ID)) : Path.of(given);
+        if (given.isEmpty() && values.get(ClusterSettings.CLUSTERED)) {
+            String nodeId = values.get(ClusterSettings.NODE_ID);
+            path = path.resolve(nodeId.isEmpty() ? UNNAMED_NODE : nodeId);
         }
-        Path ofCluster = Path.of(DIRECTORY, values.get(Settings.CLUSTER_ID));
-        return isClustered() ? ofCluster.resolve(nodeId()) : ofCluster;
+        return path.toAbsolutePath().normalize();
     }
 
     private ClusterConfig cluster() {
+        if (ClusterSettings.isAutoConfigured(values)) {
+            AutoConfiguration auto = new AutoConfiguration(values, directory);
+            return cluster(List.of(auto.self()), auto.listenHost(), auto.discovery());
+        }
         List<Member> members = new ArrayList<>();
         Peers peers = values.find(ClusterSettings.PEERS);
         if (isClustered() && peers != null) {
@@ -232,10 +245,14 @@ final class NodeConfigBuilder {
                 .map(Member::host)
                 .findFirst()
                 .orElse(LOOPBACK);
+        return cluster(List.copyOf(members), listen.isEmpty() ? ownHost : listen, DiscoveryConfig.OFF);
+    }
+
+    private ClusterConfig cluster(List<Member> members, String listenHost, DiscoveryConfig discovery) {
         return new ClusterConfig(
                 nodeId(),
-                List.copyOf(members),
-                listen.isEmpty() ? ownHost : listen,
+                members,
+                listenHost,
                 new ElectionTimeouts(
                         millis(ClusterSettings.ELECTION_TIMEOUT_MIN),
                         millis(ClusterSettings.ELECTION_TIMEOUT_MAX),
@@ -245,7 +262,8 @@ final class NodeConfigBuilder {
                                         : ClusterSettings.ELECTION_TIMEOUT_MIN)),
                 values.get(ClusterSettings.ALLOW_ADD_REMOVE_NODE),
                 millis(ClusterSettings.COMPARE_INTERVAL),
-                PeerSecuritySettings.build(values));
+                PeerSecuritySettings.build(values),
+                discovery);
     }
 
     static int raftPort(SettingValues values, Peers.Member peer) {

@@ -4,6 +4,7 @@ import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.type.Peers;
 import io.stanchion.node.config.type.Secret;
+import io.stanchion.node.config.type.StringListType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
@@ -18,8 +19,34 @@ public final class ClusterSettings {
             cluster("node_id", ValueTypes.NAME, "", "name of this node", "cluster_node_id");
     public static final Setting<Peers> PEERS =
             cluster("peers", Peers.TYPE, null, "all members: a=host:port,b=host:port,...", "cluster_peers");
-    public static final Setting<Integer> RAFT_PORT =
-            cluster("raft_port", ValueTypes.PEER_PORT, 0, "for the Raft log, the peer port + 1 if not given");
+    public static final Setting<Boolean> BOOTSTRAP = cluster(
+            "bootstrap",
+            ValueTypes.BOOL,
+            false,
+            "without peers: found the cluster if there is none",
+            "cluster_bootstrap");
+    public static final Setting<Integer> BOOTSTRAP_EXPECT = cluster(
+            "bootstrap_expect",
+            ValueTypes.count(0, 99),
+            0,
+            "members before a new cluster serves clients; 0 for a majority of the routes",
+            "cluster_bootstrap_expect");
+    public static final Setting<Duration> BOOTSTRAP_WAIT = cluster(
+            "bootstrap_wait",
+            ValueTypes.duration(Duration.ZERO),
+            Duration.ofSeconds(5),
+            "looking for a cluster before founding one");
+    public static final Setting<List<String>> SEEDS = cluster(
+            "seeds",
+            new StringListType("a list like [\"10.0.0.1:6222\", ...]"),
+            List.of(),
+            "without peers: host:port,... of nodes to join, instead of routes",
+            "cluster_seeds");
+    public static final Setting<Integer> RAFT_PORT = cluster(
+            "raft_port",
+            ValueTypes.PEER_PORT,
+            0,
+            "for the Raft log; if not given, the peer port + 1, or + 10000 without peers");
     public static final Setting<String> CLUSTER_LISTEN =
             cluster("listen", ValueTypes.TEXT, "", "address for the peers; the host in peers if not given");
     public static final Setting<Duration> ELECTION_TIMEOUT_MIN = cluster(
@@ -78,6 +105,10 @@ public final class ClusterSettings {
             CLUSTERED,
             NODE_ID,
             PEERS,
+            BOOTSTRAP,
+            BOOTSTRAP_EXPECT,
+            BOOTSTRAP_WAIT,
+            SEEDS,
             RAFT_PORT,
             CLUSTER_LISTEN,
             ELECTION_TIMEOUT_MIN,
@@ -93,6 +124,12 @@ public final class ClusterSettings {
             RAFT_LOGGING);
 
     private ClusterSettings() {}
+
+    /** Whether this is a cluster node that discovers the others, because it has no {@code peers}. */
+    public static boolean isAutoConfigured(SettingValues values) {
+        Peers peers = values.find(PEERS);
+        return values.get(CLUSTERED) && (peers == null || peers.members().isEmpty());
+    }
 
     private static <T> Setting<T> cluster(
             String names, ValueType<T> type, @Nullable T preset, String about, String... flags) {

@@ -4,15 +4,19 @@ import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.node.config.PeerSecurity;
 import io.stanchion.node.config.syntax.ConfigErrors;
+import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.Secret;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The settings that decide who may connect to the node-to-node ports. */
 public final class PeerSecuritySettings {
+    private static final String SECRET_VARIABLE = "STANCHION_CLUSTER_SECRET";
     private static final int SECRET_LENGTH_MIN = 16;
     private static final int RANDOM_BYTES = 24;
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.\\d+\\.\\d+\\.\\d+|::1|0*(:0*)*:0*1");
@@ -20,6 +24,19 @@ public final class PeerSecuritySettings {
             List.of(ClusterSettings.PEER_CERT_FILE, ClusterSettings.PEER_KEY_FILE, ClusterSettings.PEER_CA_FILE);
 
     private PeerSecuritySettings() {}
+
+    /** Takes the secret from the environment if a cluster node has neither a secret nor certificates. A secret has no flag. */
+    public static void adoptEnvironment(SettingValues values, Function<String, @Nullable String> environment) {
+        String secret = environment.apply(SECRET_VARIABLE);
+        if (secret != null && values.get(ClusterSettings.CLUSTERED) && !isSecured(values)) {
+            values.put(ClusterSettings.PEER_SECRET, new Secret(secret), SourceLocation.unknown(SECRET_VARIABLE));
+        }
+    }
+
+    private static boolean isSecured(SettingValues values) {
+        return !values.get(ClusterSettings.PEER_SECRET).isEmpty()
+                || FILES.stream().anyMatch(file -> !values.get(file).isEmpty());
+    }
 
     public static PeerSecurity build(SettingValues values) {
         if (!values.get(ClusterSettings.CLUSTERED)) {
@@ -91,9 +108,7 @@ public final class PeerSecuritySettings {
      * The node-to-node ports give access to all data. They may be unauthenticated only on loopback, and only if nothing else needs a login.
      */
     public static void checkPresence(String listenHost, SettingValues values, ConfigErrors errors) {
-        boolean isSecured = !values.get(ClusterSettings.PEER_SECRET).isEmpty()
-                || FILES.stream().anyMatch(file -> !values.get(file).isEmpty());
-        if (isSecured) {
+        if (isSecured(values)) {
             return;
         }
         if (!isLoopback(listenHost)) {
@@ -107,6 +122,18 @@ public final class PeerSecuritySettings {
                     "the configuration has logins: any user of this machine could bypass them at the peer port",
                     values,
                     errors);
+        }
+    }
+
+    /** A node without {@code peers} trusts the nodes that it discovers, so they must authenticate even on loopback. */
+    public static void checkPresenceWithoutPeers(SettingValues values, ConfigErrors errors) {
+        if (!isSecured(values)) {
+            errors.add(
+                    values.locationOf(ClusterSettings.CLUSTERED),
+                    pathOf(ClusterSettings.PEER_SECRET),
+                    "is missing, and without peers anybody could join this cluster. Add this line to the block cluster"
+                            + " of all nodes: " + suggestion() + " (or put that text into the environment variable "
+                            + SECRET_VARIABLE + ", or add a block tls with certificates)");
         }
     }
 

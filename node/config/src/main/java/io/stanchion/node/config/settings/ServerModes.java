@@ -19,6 +19,7 @@ public final class ServerModes {
             Setting.of(Section.TOP, "cluster", ValueTypes.ANYTHING, null, "");
     public static final Setting<ConfigValue> ROUTES = flag("routes");
     public static final Setting<ConfigValue> NATS_CLUSTER_LISTEN = flag("cluster cluster_listen");
+    public static final Setting<ConfigValue> NATS_CLUSTER_ADVERTISE = flag("cluster_advertise");
     public static final Setting<String> FT_GROUP =
             Setting.of(Section.STREAMING, "ft_group ft_group_name", ValueTypes.TEXT, "", "", "ft_group");
     public static final Setting<Boolean> PARTITIONING =
@@ -48,7 +49,7 @@ public final class ServerModes {
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
     public static boolean mayRefuse(Setting<?> setting) {
-        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, FT_GROUP, PARTITIONING)
+        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, NATS_CLUSTER_ADVERTISE, FT_GROUP, PARTITIONING)
                 .contains(setting);
     }
 
@@ -89,6 +90,7 @@ public final class ServerModes {
         values.check(() -> checkListener(NATS_CLUSTER, "cluster: "));
         values.check(() -> checkListener(ROUTES, ""));
         values.check(() -> checkListener(NATS_CLUSTER_LISTEN, ""));
+        values.check(() -> checkListener(NATS_CLUSTER_ADVERTISE, ""));
         values.check(this::checkFaultTolerance);
         values.check(this::checkPartitioning);
     }
@@ -147,7 +149,7 @@ public final class ServerModes {
     /** Sample configurations and images set a route port even if there are no other servers. */
     private void checkListener(Setting<ConfigValue> setting, String key) {
         ConfigValue value = values.find(setting);
-        if (value != null && !FeaturePredicate.isOff(value)) {
+        if (value != null && !FeaturePredicate.isOff(value) && !ClusterSettings.isAutoConfigured(values)) {
             errors.warn(
                     values.locationOf(setting),
                     key

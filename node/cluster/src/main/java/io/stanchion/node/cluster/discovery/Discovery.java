@@ -1,0 +1,378 @@
+package io.stanchion.node.cluster.discovery;
+
+import io.stanchion.gateway.core.MessageBus;
+import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.config.DiscoveryConfig;
+import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.config.type.HostPort;
+import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.raft.RaftNode;
+import io.stanchion.node.storage.DataDirectory;
+import io.stanchion.node.storage.DataDirectory.Stage;
+import io.stanchion.proto.peer.Member;
+import io.stanchion.proto.peer.NodeReport;
+import io.stanchion.raftsm.ratis.GroupMember;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the other nodes of a cluster without a list of peers. This node exchanges reports with its seeds, with members that it is not
+ * connected to, and with each address that a report or an external NATS server names. Caller and callee both learn of the other, so it is
+ * enough that one of them knows an address. A node with a list of peers only answers.
+ *
+ * <p>Thread-safe. One lock covers the answer to a report and the decision to found a cluster. So of two candidates that reach each other,
+ * either the callee has seen the caller before it decides, or the caller learns of the new cluster.
+ */
+public final class Discovery implements AutoCloseable {
+    /** The interval for {@link #poll}. */
+    public static final long POLL_MILLIS = 200;
+
+    private static final Logger log = LoggerFactory.getLogger(Discovery.class);
+    private static final int POLLS_PER_ANNOUNCEMENT = 5;
+
+    private final DiscoveryConfig settings;
+    private final List<GroupMember> configured;
+    private final GroupMember self;
+    private final DataDirectory data;
+    private final RaftNode raft;
+    private final Links links;
+    private final NodeEvents events;
+    private final Dialer dialer;
+    private final KnownCluster cluster;
+    private final Sightings sightings = new Sightings();
+    private final Hints reported = new Hints();
+
+    /** Separate from {@link #reported}, which clients of the NATS server must not be able to fill. */
+    private final Hints announced = new Hints();
+
+    private volatile @Nullable Announcements announcements;
+    private volatile long searchNanos = System.nanoTime();
+    private long polls;
+    private String foreignGroupId = "";
+    private boolean isStopped;
+
+    /**
+     * The connections to the other nodes.
+     *
+     * @param isConnected whether the mesh is connected to a node, given its ID
+     * @param onMembers receives the members at their present addresses after each change
+     */
+    public record Links(AdminCalls calls, Predicate<String> isConnected, Consumer<List<GroupMember>> onMembers) {}
+
+    /** @param configured the members in the configuration, this node included */
+    public Discovery(
+            NodeConfig config,
+            List<GroupMember> configured,
+            DataDirectory data,
+            RaftNode raft,
+            Links links,
+            NodeEvents events) {
+        this.settings = config.cluster().discovery();
+        this.configured = configured;
+        this.self = configured.stream()
+                .filter(member -> member.nodeId().equals(data.nodeId()))
+                .findFirst()
+                .orElseThrow();
+        this.data = data;
+        this.raft = raft;
+        this.links = links;
+        this.events = events;
+        this.dialer = new Dialer(this::exchange, this::isLinked);
+        this.cluster = new KnownCluster(data.root(), this::onMembers);
+    }
+
+    /** Whether this node uses auto configuration. */
+    public boolean isOn() {
+        return settings.isOn();
+    }
+
+    /**
+     * Reads what an earlier start has learned. Call this before the peer port opens.
+     *
+     * @throws IOException if this node has given way to another cluster
+     */
+    public synchronized void open() throws IOException {
+        SecondCluster.refuseIfMarked(data.root());
+        if (isOn() && (data.hasLog() || !isNewcomer())) {
+            cluster.resume();
+        }
+    }
+
+    /** Also finds nodes through an external NATS server. */
+    public void announceOn(MessageBus nats) {
+        if (isOn()) {
+            announcements = new Announcements(nats, data.clusterId(), Sightings.addressOf(self.toProto()), announced);
+        }
+    }
+
+    /** Calls the addresses that are due, and follows the members. One thread calls this, once the peer port is open. */
+    public void poll() {
+        Announcements nats = announcements;
+        boolean isUnheard = polls % POLLS_PER_ANNOUNCEMENT == 0 && nats != null && !nats.announce();
+        if (polls++ == 0 || isUnheard) {
+            searchNanos = System.nanoTime();
+        }
+        try {
+            followMembers();
+            giveWayIfSecond();
+        } catch (IOException e) {
+            events.onFault("cannot remember the other nodes", e);
+        }
+        dialer.dial(addresses());
+    }
+
+    private synchronized Set<HostPort> addresses() {
+        long now = System.nanoTime();
+        Set<HostPort> all = new HashSet<>(settings.seeds());
+        all.addAll(reported.current(now));
+        all.addAll(announced.current(now));
+        cluster.members().stream()
+                .filter(member -> !member.nodeId().equals(self.nodeId()))
+                .forEach(member -> all.add(Sightings.addressOf(member.toProto())));
+        return isStopped ? Set.of() : all;
+    }
+
+    /** The log of a node that is catching up lists the members of the past, so such a node follows the leader's reports. */
+    private synchronized void followMembers() throws IOException {
+        if (isStopped || !cluster.isChosen()) {
+            return;
+        }
+        List<GroupMember> inLog = raft.members();
+        if (inLog.stream().anyMatch(member -> member.raftId().equals(data.raftId()))) {
+            cluster.follow(inLog);
+            return;
+        }
+        for (NodeReport leader : sightings.leaders(System.nanoTime())) {
+            if (leader.getGroupId().equals(cluster.groupId())) {
+                cluster.adopt(leader);
+                return;
+            }
+        }
+    }
+
+    private void onMembers(List<GroupMember> members) {
+        List<GroupMember> withSelf = new ArrayList<>(members);
+        withSelf.add(self.withRaftId(data.raftId()));
+        raft.addresses().replace(withSelf);
+        links.onMembers().accept(members);
+    }
+
+    // Reports
+
+    private NodeReport exchange(String host, int port) throws IOException {
+        NodeReport answer = links.calls().discover(host, port, report());
+        receive(answer);
+        return answer;
+    }
+
+    /** Answers the report of another node. */
+    public synchronized NodeReport answer(NodeReport caller) throws IOException {
+        receive(caller);
+        return report();
+    }
+
+    private synchronized NodeReport report() {
+        List<GroupMember> members = isOn() ? cluster.members() : raft.members();
+        return NodeReport.newBuilder()
+                .setClusterId(data.clusterId())
+                .setSelf(self.withRaftId(data.raftId()).toProto())
+                .setDirectoryId(data.directoryId())
+                .setGroupId(cluster.groupId())
+                .setCandidate(isCandidate())
+                .addAllMembers(toProto(members.isEmpty() && !isOn() ? configured : members))
+                .setLeader(raft.leader())
+                .addAllContacts(sightings.recent(System.nanoTime()).stream()
+                        .map(NodeReport::getSelf)
+                        .toList())
+                .setKeyCheck(data.keyCheck())
+                .build();
+    }
+
+    private static List<Member> toProto(List<GroupMember> members) {
+        return members.stream().map(GroupMember::toProto).toList();
+    }
+
+    private synchronized void receive(NodeReport other) throws IOException {
+        if (!isOn() || isStopped || isOwn(other)) {
+            return;
+        }
+        long now = System.nanoTime();
+        sightings.add(other, now);
+        Stream.concat(Stream.of(other.getSelf()), other.getContactsList().stream())
+                .forEach(node -> reported.add(Sightings.addressOf(node), now));
+        other.getMembersList().forEach(node -> reported.add(Sightings.addressOf(node), now));
+        // A copy of a data directory must not take the place of the running original.
+        if (!links.isConnected().test(other.getSelf().getNodeId())) {
+            cluster.relocate(GroupMember.of(other.getSelf()));
+        }
+    }
+
+    private boolean isOwn(NodeReport report) {
+        return report.getDirectoryId().equals(data.directoryId());
+    }
+
+    private boolean isLinked(NodeReport report) {
+        return isOwn(report)
+                || (!isNewcomer() && links.isConnected().test(report.getSelf().getNodeId()));
+    }
+
+    // A node without a cluster
+
+    /** Whether this node has never been a member of a cluster that serves clients. */
+    public boolean isNewcomer() {
+        return data.stage() == Stage.NEW || data.stage() == Stage.JOINING;
+    }
+
+    private boolean isCandidate() {
+        return settings.mayBootstrap() && data.stage() == Stage.NEW && !cluster.isChosen();
+    }
+
+    /** Whether this node has founded or chosen a cluster, in this start or an earlier one. */
+    public synchronized boolean hasCluster() {
+        return cluster.isChosen();
+    }
+
+    /** Empty without a cluster, and for a cluster that was formed from a list of peers. */
+    public synchronized String groupId() {
+        return cluster.groupId();
+    }
+
+    /**
+     * Makes one attempt to choose a cluster or to found one. Afterwards the stage of the data directory is {@code NEW} for a founder, and
+     * {@code JOINING} for any other node.
+     *
+     * @return what this node waits for, in a few words; empty if it has a cluster now
+     * @throws IOException if the cluster encrypts its data with another key
+     */
+    public synchronized String search() throws IOException {
+        long now = System.nanoTime();
+        Optional<NodeReport> member = sightings.inCluster(now);
+        if (member.isPresent() && data.stage() == Stage.NEW) {
+            data.join(self.toString()); // from now on this node founds no cluster, even after a restart
+        }
+        Optional<NodeReport> leader =
+                sightings.leaders(now).stream().max(Comparator.comparingInt(NodeReport::getMembersCount));
+        if (leader.isPresent()) {
+            choose(leader.get());
+            return "";
+        } else if (data.stage() == Stage.JOINING) {
+            return "waiting for the leader of the cluster that this node has found; to found a new cluster instead,"
+                    + " stop the nodes of the old one, and empty all data directories";
+        } else if (!isCandidate()) {
+            return "looking for a cluster " + where() + "; one node needs -cluster_bootstrap, and all the same secret";
+        }
+        String obstacle = obstacleToFounding(now);
+        if (obstacle.isEmpty()) {
+            data.renewRaftId(self.toString()); // an earlier cluster may have had a member with this node ID
+            cluster.found(self.withRaftId(data.raftId()));
+            log.info("found no cluster, so this node founds one");
+        }
+        return obstacle;
+    }
+
+    private void choose(NodeReport leader) throws IOException {
+        if (!leader.getKeyCheck().equals(data.keyCheck())) {
+            throw new IOException(Sightings.nameOf(leader) + " does not encrypt as this node does; configure the same"
+                    + " encrypt and encryption key, and an empty directory in place of data directory " + data.root());
+        }
+        data.renewRaftId(self.toString()); // the last ID may stand for a log that is lost
+        cluster.adopt(leader);
+        log.info("joining the cluster of {}", Sightings.nameOf(leader));
+    }
+
+    private String obstacleToFounding(long nowNanos) {
+        Optional<NodeReport> rival = sightings.candidateBefore(data.directoryId());
+        int missing = nodesExpected() - 1 - sightings.recent(nowNanos).size();
+        if (rival.isPresent()) {
+            return "waiting for " + Sightings.nameOf(rival.get())
+                    + " to found the cluster: it has -cluster_bootstrap too; if it is gone for good, restart this node";
+        } else if (!hasWaited() || !dialer.hasTried(addresses())) {
+            return "looking for a cluster " + where() + " before founding one";
+        } else if (missing > 0) {
+            return "waiting for " + missing + " more of the nodes " + where()
+                    + " before founding a cluster; to begin with fewer, set -cluster_bootstrap_expect";
+        }
+        return "";
+    }
+
+    private boolean hasWaited() {
+        return System.nanoTime() - searchNanos >= TimeUnit.MILLISECONDS.toNanos(settings.waitMillis());
+    }
+
+    private String where() {
+        if (!settings.seeds().isEmpty()) {
+            return settings.seeds().stream().map(HostPort::toString).collect(Collectors.joining(", ", "at ", ""));
+        }
+        return announcements != null ? "on the NATS network" : "among the callers (this node has no routes or seeds)";
+    }
+
+    /** How many members a new cluster needs: as configured, or a majority of this node and the seeds that lead elsewhere. */
+    public int nodesExpected() {
+        long others = settings.seeds().stream()
+                .filter(seed -> dialer.answersAt(seed).stream().noneMatch(this::isOwn))
+                .count();
+        return settings.nodesExpected() > 0 ? settings.nodesExpected() : (int) (others + 1) / 2 + 1;
+    }
+
+    /** How many members the cluster has; 0 while a change is not committed. */
+    public int committedMembers() {
+        int members = raft.members().size();
+        return raft.isGroupCommitted() ? members : 0;
+    }
+
+    // Two clusters
+
+    /**
+     * For the only member of a cluster, which needs no votes: whether it has looked for another cluster, and may start. A node that was
+     * restored from a backup gets its group ID here.
+     *
+     * @throws IOException if this node has to give way to another cluster
+     */
+    public synchronized boolean mayResumeAlone() throws IOException {
+        if (cluster.groupId().isEmpty()) {
+            cluster.found(self.withRaftId(data.raftId()));
+        }
+        boolean hasLooked = dialer.hasTried(addresses()) || hasWaited();
+        giveWayIfSecond();
+        SecondCluster.refuseIfMarked(data.root());
+        return hasLooked;
+    }
+
+    private synchronized void giveWayIfSecond() throws IOException {
+        NodeReport own = report();
+        for (NodeReport other : sightings.recent(System.nanoTime())) {
+            if (isStopped || !SecondCluster.areApart(own, other)) {
+                continue;
+            }
+            if (SecondCluster.givesWay(own, other)) {
+                isStopped = true;
+                SecondCluster.mark(data.root(), other);
+                events.onRestart("another cluster has the same ID"); // the next start is refused
+            } else if (!foreignGroupId.equals(other.getGroupId())) {
+                foreignGroupId = other.getGroupId();
+                log.warn(
+                        "{} belongs to a second cluster with this ID; when both have a leader, the smaller one stops",
+                        Sightings.nameOf(other));
+            }
+        }
+    }
+
+    /** After this call nothing is written to the data directory. */
+    @Override
+    public synchronized void close() {
+        isStopped = true;
+    }
+}

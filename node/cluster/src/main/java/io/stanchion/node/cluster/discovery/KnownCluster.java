@@ -1,0 +1,92 @@
+package io.stanchion.node.cluster.discovery;
+
+import io.stanchion.proto.peer.NodeReport;
+import io.stanchion.raftsm.ratis.GroupMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * The cluster of this node, with the present addresses of its members. Each change is on disk before it takes effect. The caller
+ * synchronizes.
+ */
+final class KnownCluster {
+    private static final int RANDOM_CHARACTERS = 8;
+
+    private final Path directory;
+    private final Consumer<List<GroupMember>> onChange;
+    private DiscoveryFile present = DiscoveryFile.EMPTY;
+    private boolean isChosen;
+
+    /** @param onChange receives the members after each change */
+    KnownCluster(Path directory, Consumer<List<GroupMember>> onChange) {
+        this.directory = directory;
+        this.onChange = onChange;
+    }
+
+    /** Continues with the cluster of an earlier start. */
+    void resume() throws IOException {
+        take(DiscoveryFile.read(directory));
+    }
+
+    /** Begins a cluster of one, under a new group ID. */
+    void found(GroupMember self) throws IOException {
+        String groupId = Instant.now().getEpochSecond() + "-"
+                + UUID.randomUUID().toString().substring(0, RANDOM_CHARACTERS);
+        store(new DiscoveryFile(groupId, List.of(self)));
+    }
+
+    /** Takes the cluster and the members that a leader has reported. */
+    void adopt(NodeReport leader) throws IOException {
+        store(new DiscoveryFile(
+                leader.getGroupId(),
+                leader.getMembersList().stream().map(GroupMember::of).toList()));
+    }
+
+    /** Takes the members from this node's log. */
+    void follow(List<GroupMember> members) throws IOException {
+        update(members);
+    }
+
+    /** Takes the address that a member has reported for itself. Ignores a node that is no member. */
+    void relocate(GroupMember moved) throws IOException {
+        update(present.members().stream()
+                .map(member -> member.raftId().equals(moved.raftId()) ? moved : member)
+                .toList());
+    }
+
+    private void update(List<GroupMember> members) throws IOException {
+        if (isChosen) {
+            store(new DiscoveryFile(present.groupId(), members));
+        }
+    }
+
+    private void store(DiscoveryFile next) throws IOException {
+        if (!next.equals(present)) {
+            next.write(directory);
+            take(next);
+        }
+    }
+
+    private void take(DiscoveryFile next) {
+        present = next;
+        isChosen = true;
+        onChange.accept(next.members());
+    }
+
+    /** False while this node looks for a cluster. */
+    boolean isChosen() {
+        return isChosen;
+    }
+
+    String groupId() {
+        return present.groupId();
+    }
+
+    List<GroupMember> members() {
+        return present.members();
+    }
+}

@@ -1,0 +1,76 @@
+package io.stanchion.node.cluster.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.node.config.type.HostPort;
+import io.stanchion.proto.peer.Member;
+import io.stanchion.proto.peer.NodeReport;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DiscoveryRulesTest {
+    private final Sightings sightings = new Sightings();
+
+    @Test
+    void shouldDeferToASilentCandidateUntilItsAddressReportsOtherwise() {
+        sightings.add(node("1", 6001).setCandidate(true).build(), 0);
+        sightings.add(node("3", 6003).setCandidate(true).build(), 2 * Sightings.RECENT_NANOS);
+
+        assertThat(sightings.candidateBefore("0")).isEmpty();
+        assertThat(sightings.candidateBefore("2")).isPresent();
+
+        sightings.add(node("1", 6001).build(), 2 * Sightings.RECENT_NANOS);
+        assertThat(sightings.candidateBefore("2")).isEmpty();
+    }
+
+    @Test
+    void shouldCountANodeOnceThatHasChangedItsAddress() {
+        sightings.add(node("1", 6001).build(), 0);
+        sightings.add(node("1", 6002).build(), 1);
+
+        assertThat(sightings.recent(2)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | a   | 2 | x y z | x  | true
+            1 | a   | 2 | x y z | '' | false
+            2 | a b | 1 | x     | x  | false
+            2 | a   | 1 | x     | x  | true
+            1 | a   | 2 | x     | x  | false
+            1 | a   | 1 | x y z | x  | false
+            1 | a   | '' | a y z | y | false
+            """)
+    void shouldGiveWayOnlyToALargerOrOlderClusterWithALeader(
+            String group, String members, String otherGroup, String others, String leader, boolean givesWay) {
+        assertThat(SecondCluster.givesWay(cluster(group, members, ""), cluster(otherGroup, others, leader)))
+                .isEqualTo(givesWay);
+    }
+
+    @Test
+    void shouldKeepALimitedNumberOfHintsForALimitedTime() {
+        Hints hints = new Hints();
+        for (int port = 1; port <= 2 * Hints.ADDRESSES_MAX; port++) {
+            hints.add(new HostPort("h", port), 0);
+        }
+        hints.add(new HostPort("h", 1), 1);
+
+        assertThat(hints.current(1)).hasSize(Hints.ADDRESSES_MAX);
+        assertThat(hints.current(Hints.LIFETIME_NANOS)).containsExactly(new HostPort("h", 1));
+    }
+
+    private static NodeReport.Builder node(String directoryId, int port) {
+        return NodeReport.newBuilder()
+                .setDirectoryId(directoryId)
+                .setSelf(Member.newBuilder().setHost("h").setPeerPort(port));
+    }
+
+    private static NodeReport cluster(String groupId, String raftIds, String leader) {
+        NodeReport.Builder report = NodeReport.newBuilder().setGroupId(groupId).setLeader(leader);
+        for (String raftId : raftIds.split(" ", -1)) {
+            report.addMembers(Member.newBuilder().setRaftId(raftId));
+        }
+        return report.build();
+    }
+}

@@ -1,0 +1,18 @@
+package io.stanchion.node.config;
+
+import io.stanchion.node.config.type.HostPort;
+import java.util.List;
+
+/**
+ * Auto configuration: how a node without {@code peers} finds its cluster.
+ *
+ * @param isOn false for a standalone node, and for a node with {@code peers}
+ * @param seeds peer ports of other nodes; this node may be among them
+ * @param mayBootstrap whether this node may found the cluster if it finds none
+ * @param nodesExpected how many members a new cluster needs before it serves clients; 0 for a majority of the seeds and this node
+ * @param waitMillis how long a node looks for a cluster before it founds one
+ */
+public record DiscoveryConfig(
+        boolean isOn, List<HostPort> seeds, boolean mayBootstrap, int nodesExpected, long waitMillis) {
+    public static final DiscoveryConfig OFF = new DiscoveryConfig(false, List.of(), false, 0, 0);
+}
