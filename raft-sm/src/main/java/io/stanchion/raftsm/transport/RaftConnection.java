@@ -77,7 +77,11 @@ final class RaftConnection {
      * @param bootstrap opens connections without the handler for replies
      * @param onOpening makes the first call each time that the connection is opened
      */
-    RaftConnection(Bootstrap bootstrap, EventLoop loop, Supplier<InetSocketAddress> address, Consumer<RaftConnection> onOpening) {
+    RaftConnection(
+            Bootstrap bootstrap,
+            EventLoop loop,
+            Supplier<InetSocketAddress> address,
+            Consumer<RaftConnection> onOpening) {
         this.bootstrap = bootstrap.clone(loop);
         this.loop = loop;
         this.address = address;

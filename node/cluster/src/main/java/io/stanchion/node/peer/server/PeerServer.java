@@ -81,7 +81,12 @@ public final class PeerServer implements AutoCloseable {
             started.server.start();
         } catch (IOException e) {
             throw new BindFailedException(
-                    "peers", host, port, "streaming.cluster.listen", "streaming.cluster.peers, or -cluster without peers", e);
+                    "peers",
+                    host,
+                    port,
+                    "streaming.cluster.listen",
+                    "streaming.cluster.peers, or -cluster without peers",
+                    e);
         }
         return started;
     }

@@ -76,10 +76,9 @@ class PeerServerIT {
                         PeerTls.OFF,
                         ports,
                         Meshes.withoutPeers(MeshNode.CLUSTER)))
-                .hasMessage(
-                        "cannot listen for peers on " + leader.host() + ":" + leader.port()
-                                + ": the port is taken; stop what listens there, or choose another with streaming.cluster.peers,"
-                                + " or -cluster without peers");
+                .hasMessage("cannot listen for peers on " + leader.host() + ":" + leader.port()
+                        + ": the port is taken; stop what listens there, or choose another with streaming.cluster.peers,"
+                        + " or -cluster without peers");
         assertThatThrownBy(() -> PeerServer.start(
                         MeshNode.CLUSTER,
                         "192.0.2.1",

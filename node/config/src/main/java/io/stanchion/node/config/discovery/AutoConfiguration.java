@@ -1,6 +1,5 @@
 package io.stanchion.node.config.discovery;
 
-import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.external.ServerUrl;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.DiscoveryConfig;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Completes and checks the configuration of a cluster node without {@code peers}. */
@@ -107,7 +107,13 @@ public final class AutoConfiguration {
     public static String nodeIdOf(Path directory) {
         return storedNodeId(directory)
                 .filter(stored -> !stored.equals(ClusterConfig.STANDALONE_NODE_ID))
-                .orElseGet(Nuid::next);
+                .orElseGet(AutoConfiguration::newNodeId);
+    }
+
+    /** The last group of a random UUID: 48 bits, and short enough for tables and commands. */
+    private static String newNodeId() {
+        String random = UUID.randomUUID().toString();
+        return random.substring(random.lastIndexOf('-') + 1);
     }
 
     private static Optional<String> storedNodeId(Path directory) {
@@ -127,7 +133,10 @@ public final class AutoConfiguration {
 
     /** The address to listen on for other nodes. As in nats-server, the default is the address for clients. */
     public String listenHost() {
-        return Stream.of(values.get(ClusterSettings.CLUSTER_LISTEN), block.listen().host(), values.get(Settings.HOST))
+        return Stream.of(
+                        values.get(ClusterSettings.CLUSTER_LISTEN),
+                        block.listen().host(),
+                        values.get(Settings.HOST))
                 .filter(host -> !host.isEmpty())
                 .findFirst()
                 .orElse("0.0.0.0");

@@ -128,6 +128,10 @@ final class NatsClusterBlock {
         String address = text.substring(text.lastIndexOf('@') + 1);
         HostPort parsed =
                 HostPort.parse(address).or(() -> HostPort.parse(address + ":0")).orElse(null);
-        return parsed != null && parsed.port() >= 0 && HOST.matcher(parsed.host()).matches() ? parsed : null;
+        return parsed != null
+                        && parsed.port() >= 0
+                        && HOST.matcher(parsed.host()).matches()
+                ? parsed
+                : null;
     }
 }

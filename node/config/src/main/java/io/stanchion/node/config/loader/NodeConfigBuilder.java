@@ -72,7 +72,8 @@ final class NodeConfigBuilder {
 
     NodeConfig build(List<String> configFiles) {
         if (isClustered() && values.get(ClusterSettings.NODE_ID).isEmpty()) {
-            values.put(ClusterSettings.NODE_ID, AutoConfiguration.nodeIdOf(directory), SourceLocation.unknown("node_id"));
+            values.put(
+                    ClusterSettings.NODE_ID, AutoConfiguration.nodeIdOf(directory), SourceLocation.unknown("node_id"));
         }
         return new NodeConfig(
                 gateway(),
