@@ -166,6 +166,7 @@ final class ClientServices {
             ExternalNats nats = closeStack.add(
                     "connection to NATS", ExternalClientAccess.connect(config, member.reports()::onFault));
             this.bus = nats;
+            member.discovery().announceOn(nats);
             this.paths = closeStack.add("requests", newPaths(accounts));
             this.access = new ExternalClientAccess(
                     config,
@@ -175,7 +176,7 @@ final class ClientServices {
                     new AdminCalls(links.tls()),
                     replica.log(),
                     timers,
-                    replica.importWait()::isWaiting,
+                    () -> replica.importWait().isWaiting() || member.isForming(),
                     new PartitionNode(config, links, replica, member, counters).claim(config, nats, closeStack),
                     (admitting, factory) -> newService(QualifiedName.HOME, admitting, () -> true, factory));
             this.own = null;

@@ -20,6 +20,7 @@ public final class ServerModes {
             Setting.of(Section.TOP, "cluster", ValueTypes.ANYTHING, null, "");
     public static final Setting<ConfigValue> ROUTES = flag("routes");
     public static final Setting<ConfigValue> NATS_CLUSTER_LISTEN = flag("cluster cluster_listen");
+    public static final Setting<ConfigValue> NATS_CLUSTER_ADVERTISE = flag("cluster_advertise");
 
     /** The Raft log size for a memory store, where the log competes with the messages for memory, and for the cache of a database. */
     private static final long MEMORY_LOG_BYTES = 64L << 20;
@@ -45,7 +46,7 @@ public final class ServerModes {
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
     public static boolean mayRefuse(Setting<?> setting) {
-        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN).contains(setting);
+        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, NATS_CLUSTER_ADVERTISE).contains(setting);
     }
 
     /** Sets the defaults that depend on the name of this program or on other values. */
@@ -86,6 +87,7 @@ public final class ServerModes {
         values.check(() -> checkListener(NATS_CLUSTER, "cluster: "));
         values.check(() -> checkListener(ROUTES, ""));
         values.check(() -> checkListener(NATS_CLUSTER_LISTEN, ""));
+        values.check(() -> checkListener(NATS_CLUSTER_ADVERTISE, ""));
         values.check(() -> FaultToleranceSettings.check(values, errors));
     }
 
@@ -127,7 +129,7 @@ public final class ServerModes {
     /** Sample configurations and images set a route port even if there are no other servers. */
     private void checkListener(Setting<ConfigValue> setting, String key) {
         ConfigValue value = values.find(setting);
-        if (value != null && !FeaturePredicate.isOff(value) && !FaultToleranceSettings.usesRoutes(values)) {
+        if (value != null && !FeaturePredicate.isOff(value) && !FaultToleranceSettings.usesRoutes(values) && !ClusterSettings.isAutoConfigured(values)) {
             errors.warn(
                     values.locationOf(setting),
                     key
