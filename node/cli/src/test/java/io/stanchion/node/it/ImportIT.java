@@ -154,7 +154,7 @@ class ImportIT {
                             "orders 3 10..12 1",
                             "have deleted messages 5 to 9",
                             "reached max_subs",
-                            "Moved 1 channels, 3 messages, 1 durables");
+                            "Moved 1 channel, 3 messages, 1 durable or");
         }
     }
 

@@ -96,9 +96,9 @@ class LiveImportIT {
             assertThat(cluster.nodes().get(0).isReady()).isFalse();
         });
         assertThat(exitOf(status.get(0))).as(out.toString()).isZero();
-        assertThat(out.toString()).contains("2..5", "has 1 unacknowledged messages, so it gets messages 2 to 5 again");
+        assertThat(out.toString()).contains("2..5", "has 1 unacknowledged message, so it gets messages 2 to 5 again");
         assertThat(exitOf(begin("--verify"))).as(out.toString()).isZero();
-        assertThat(out.toString()).contains("1 durables could not be verified").doesNotContain("no difference");
+        assertThat(out.toString()).contains("1 durable could not be verified").doesNotContain("no difference");
 
         cluster.awaitReady();
         StreamingConnection alice = here("alice");
@@ -311,7 +311,7 @@ class LiveImportIT {
                     .awaitTexts("1", "2");
 
             assertThat(exitOf(begin("--check"))).as(out.toString()).isZero();
-            assertThat(out.toString()).contains("Found 1 channels, 2 messages, 1 durables", "has 2 unacknowledged");
+            assertThat(out.toString()).contains("Found 1 channel, 2 messages, 1 durable or", "has 2 unacknowledged");
             assertThat(lastHere("orders")).isZero();
 
             Future<Integer> status = begin("--finish", "--ignore-clients");

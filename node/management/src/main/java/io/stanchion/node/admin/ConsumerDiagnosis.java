@@ -241,10 +241,11 @@ final class ConsumerDiagnosis {
                     + " faster, or share the work in a queue group.");
         }
         if (isOverloaded(member)) {
-            say(
-                    ("%d messages were redelivered, up to %d times. If they wait in the client for longer than its ack wait,"
-                                    + " lower its max in flight or raise the ack wait. Otherwise the client fails on them.")
-                            .formatted(member.getRedelivered(), member.getWorstRedeliveries()));
+            say(("%s redelivered, up to %d times. If they wait in the client for longer than its ack wait,"
+                            + " lower its max in flight or raise the ack wait. Otherwise the client fails on them.")
+                    .formatted(
+                            count(member.getRedelivered(), "message was", "messages were"),
+                            member.getWorstRedeliveries()));
             say("Message %d was redelivered most often.".formatted(member.getWorstSequence()));
             suggestPeek(member);
         } else if (member.getWorstRedeliveries() >= REDELIVERIES_MANY) {
@@ -288,11 +289,10 @@ final class ConsumerDiagnosis {
             explainFailure(member);
         } else if (isStuck && isFull) {
             if (member.getWorstRedeliveries() > 0) {
-                say("%s redelivered already, up to %d times."
+                say("%s redelivered already, up to %s."
                         .formatted(
-                                count(member.getRedelivered(), "message")
-                                        + (member.getRedelivered() == 1 ? " was" : " were"),
-                                member.getWorstRedeliveries()));
+                                count(member.getRedelivered(), "message was", "messages were"),
+                                count(member.getWorstRedeliveries(), "time")));
             }
             say("Check that the client acknowledges each message, and that the work for one message takes less than"
                     + " its ack wait.");

@@ -40,6 +40,11 @@ public final class HumanFormat {
         return number + " " + thing + (number == 1 ? "" : "s");
     }
 
+    /** {@code 1 entry is} or {@code 1,200 entries are}: for irregular plurals, and for sentences that continue with a verb. */
+    public static String count(long number, String singular, String plural) {
+        return String.format(Locale.ROOT, "%,d %s", number, number == 1 ? singular : plural);
+    }
+
     /** {@code a, b and c}. */
     public static String list(List<String> names) {
         int last = names.size() - 1;

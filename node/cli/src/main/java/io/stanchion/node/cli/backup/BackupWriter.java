@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.backup;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.proto.peer.CheckpointChunk;
 import io.stanchion.proto.peer.CheckpointEnd;
@@ -169,7 +171,7 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     /** @throws IOException if not all files have arrived */
     CheckpointEnd end() throws IOException {
         if (end == null || end.getFiles() != files.size()) {
-            throw new IOException("the backup ended early, after " + files.size() + " files");
+            throw new IOException("the backup ended early, after " + count(files.size(), "file"));
         }
         return end;
     }

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.command;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.cli.backup.UpgradeCheck;
 import io.stanchion.node.cli.output.ProgressPrinter;
 import io.stanchion.node.config.Program;
@@ -53,7 +55,9 @@ public final class CheckUpgradeCommand implements Callable<Integer> {
             out.println(version + " can read " + read.what() + ": "
                     + BackupCommand.content(
                             read.totals().messages(), read.totals().channels())
-                    + (read.logEntries() == 0 ? "" : ", and " + read.logEntries() + " entries of the Raft log"));
+                    + (read.logEntries() == 0
+                            ? ""
+                            : ", and " + count(read.logEntries(), "entry", "entries") + " of the Raft log"));
             out.println(
                     configFile == null
                             ? "The configuration was not checked. Name the file of a node with -c to do that."

@@ -3,6 +3,7 @@ package io.stanchion.node.cli.command;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -19,6 +20,18 @@ final class CompletionCommand implements Runnable {
     @Override
     public void run() {
         CommandSpec root = Objects.requireNonNull(spec).root();
+        addNames(root.commandLine(), Objects.requireNonNull(root.subcommands().get("help")));
         root.commandLine().getOut().println(AutoComplete.bash(root.name(), root.commandLine()));
+    }
+
+    /** The arguments of {@code help} are names of commands, and picocli completes nested names only for subcommands. */
+    private static void addNames(CommandLine commands, CommandLine help) {
+        commands.getSubcommands().forEach((name, command) -> {
+            if (!command.equals(help) && !help.getSubcommands().containsKey(name)) {
+                CommandLine word = new CommandLine(CommandSpec.create());
+                help.addSubcommand(name, word);
+                addNames(command, word);
+            }
+        });
     }
 }

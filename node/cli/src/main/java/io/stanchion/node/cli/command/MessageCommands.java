@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.command;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import com.google.protobuf.ByteString;
 import io.stanchion.node.cli.connection.AdminConnection;
 import io.stanchion.proto.admin.AdminReply;
@@ -52,7 +54,7 @@ final class MessageCommands {
     static String text(ByteString data) {
         return data.isValidUtf8()
                 ? data.toStringUtf8().replaceAll("[\\p{Cntrl}&&[^\n\t]]", "\u00b7")
-                : data.size() + " bytes that are no text; --json shows them";
+                : count(data.size(), "byte that is", "bytes that are") + " no text; --json shows them";
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.importer;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -81,7 +83,8 @@ public final class ChannelReport {
             all.add(failure);
         }
         if (lost > 0) {
-            all.add(lost + " messages were missing or corrupt in the old store; they are empty now");
+            all.add(count(lost, "message was", "messages were") + " missing or corrupt in the old store; "
+                    + (lost == 1 ? "it is" : "they are") + " empty now");
         }
         all.addAll(notes);
         if (moreNotes > 0) {

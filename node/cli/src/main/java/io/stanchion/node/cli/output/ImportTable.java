@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.output;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.cli.importer.ChannelReport;
 import io.stanchion.node.cli.importer.filestore.OldStore;
 import io.stanchion.node.cli.importer.filestore.StoreImporter;
@@ -34,10 +36,10 @@ public final class ImportTable implements StoreImporter.Progress {
             nextLineNanos = System.nanoTime() + LINE_NANOS;
             err.printf(
                     Locale.ROOT,
-                    "%3d %%  %s: %,d messages%n",
+                    "%3d %%  %s: %s%n",
                     Math.min(100, 100 * bytes / Math.max(1, bytesOfAll)),
                     channel,
-                    messages);
+                    count(messages, "message", "messages"));
             err.flush();
         }
     }
@@ -63,11 +65,10 @@ public final class ImportTable implements StoreImporter.Progress {
         }
         out.printf(
                 Locale.ROOT,
-                "%n%s %,d channels, %,d messages, %,d durables and durable queue groups, in %.1f s%n",
+                "%n%s %s, in %.1f s%n",
                 isCheck ? "Found" : "Moved",
-                channels.stream().filter(ChannelReport::isMoved).count(),
-                messages,
-                durables,
+                new ImportTotals(
+                        channels.stream().filter(ChannelReport::isMoved).count(), messages, durables),
                 (System.nanoTime() - beganNanos) / 1e9);
         printAdvice(failed, isCheck);
         out.flush();
@@ -76,11 +77,14 @@ public final class ImportTable implements StoreImporter.Progress {
 
     private void printAdvice(long failed, boolean isCheck) {
         if (failed > 0) {
-            out.println(failed + " channels " + (isCheck ? "cannot be moved" : "were not moved")
-                    + " completely; the lines below their names say why. Repeat this command afterwards.");
+            out.println((isCheck
+                            ? count(failed, "channel") + " cannot be moved"
+                            : count(failed, "channel was", "channels were") + " not moved")
+                    + " completely; the table says why. Repeat this command afterwards.");
         }
         if (store.clientCount() > 0) {
-            out.println(store.clientCount() + " clients were connected to the old server. They connect to this one with"
+            out.println(count(store.clientCount(), "client was", "clients were")
+                    + " connected to the old server. Clients connect to this one with"
                     + " their client IDs, and resume their durables.");
         }
     }

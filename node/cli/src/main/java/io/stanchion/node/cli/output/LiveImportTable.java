@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.output;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.cli.importer.live.LiveImport;
 import java.io.PrintWriter;
 import java.util.List;
@@ -23,8 +25,8 @@ public final class LiveImportTable implements LiveImport.Listener {
 
     @Override
     public void onProgress(int channels, long lag, List<String> clients) {
-        String line = String.format(
-                Locale.ROOT, "lag %,d messages in %,d channels; the old server has %s", lag, channels, name(clients));
+        String line = "lag " + count(lag, "message", "messages") + " in " + count(channels, "channel", "channels")
+                + "; the old server has " + name(clients);
         if (!line.equals(lastLine) && System.nanoTime() - nextLineNanos >= 0) {
             nextLineNanos = System.nanoTime() + LINE_NANOS;
             onWarning(line);
@@ -68,15 +70,14 @@ public final class LiveImportTable implements LiveImport.Listener {
             }
             channel.notes().forEach(note -> out.println(TerminalEscapes.of(channel.channel() + ": " + note)));
         }
-        out.printf(
-                Locale.ROOT,
-                "%s %,d channels, %,d messages, %,d durables and durable queue groups%n",
-                verb,
-                channels.size(),
-                channels.stream().mapToLong(LiveImport.Result::messages).sum(),
-                channels.stream().mapToLong(LiveImport.Result::durables).sum());
+        out.println(verb + " "
+                + new ImportTotals(
+                        channels.size(),
+                        channels.stream().mapToLong(LiveImport.Result::messages).sum(),
+                        channels.stream().mapToLong(LiveImport.Result::durables).sum()));
         if (failed > 0) {
-            out.println(failed + " channels are not complete, so the move has not ended. The lines above say why."
+            out.println(count(failed, "channel is", "channels are")
+                    + " not complete, so the move has not ended. The lines above say why."
                     + " Repeat this command afterwards.");
         }
         out.flush();

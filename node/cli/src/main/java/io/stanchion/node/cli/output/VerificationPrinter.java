@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.output;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.cli.importer.verify.ImportVerifier;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -27,14 +29,14 @@ public final class VerificationPrinter implements Consumer<ImportVerifier.Result
         uncertain += channel.notes().size();
         out.printf(
                 Locale.ROOT,
-                "%s: %s, %,d messages and %,d durables compared%n",
+                "%s: %s, %s and %s compared%n",
                 TerminalEscapes.of(channel.channel()),
                 verdict(channel),
-                channel.messages(),
-                channel.durables());
+                count(channel.messages(), "message", "messages"),
+                count(channel.durables(), "durable", "durables"));
         channel.named().forEach(this::printIndented);
         if (channel.differences() > channel.named().size()) {
-            printIndented("and " + (channel.differences() - channel.named().size()) + " more differences");
+            printIndented("and " + count(channel.differences() - channel.named().size(), "more difference"));
         }
         channel.notes().forEach(this::printIndented);
         out.flush();
@@ -55,14 +57,13 @@ public final class VerificationPrinter implements Consumer<ImportVerifier.Result
     public boolean printSummary() {
         String agreement = uncertain == 0
                 ? "no difference"
-                : "the messages are equal, but the positions of " + uncertain + " durables could not be verified";
+                : "the messages are equal, but the position of " + count(uncertain, "durable")
+                        + " could not be verified";
         out.printf(
                 Locale.ROOT,
-                "%nCompared %,d channels, %,d messages, %,d durables and durable queue groups: %s%n",
-                channels,
-                messages,
-                durables,
-                different == 0 ? agreement : different + " channels differ");
+                "%nCompared %s: %s%n",
+                new ImportTotals(channels, messages, durables),
+                different == 0 ? agreement : count(different, "channel differs", "channels differ"));
         out.flush();
         return different == 0;
     }

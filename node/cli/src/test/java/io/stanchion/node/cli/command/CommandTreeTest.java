@@ -39,6 +39,13 @@ class CommandTreeTest {
     }
 
     @Test
+    void shouldCompleteTheArgumentsOfHelp() {
+        assertThat(run(0, "completion"))
+                .containsPattern("_picocli_stanchion_help\\(\\) \\{[^@]*local commands=\"[^\"]* cluster ")
+                .containsPattern("_picocli_stanchion_help_cluster\\(\\) \\{[^@]*local commands=\"[^\"]*status");
+    }
+
+    @Test
     void shouldSayHowToInstallAMissingAddOn() {
         assertThat(run(1, "demo", "--help")).contains("\"demo\" is in an archive of its own; add it");
     }

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.importer.filestore;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.cli.importer.ChannelReport;
 import io.stanchion.node.cli.importer.ClusterLog;
 import io.stanchion.node.cli.importer.ImportBatcher;
@@ -109,7 +111,8 @@ public final class StoreImporter {
             MessageRange kept = contents.kept();
             long deleted = contents.onDisk().messages() - kept.messages();
             if (deleted > 0) {
-                report.note("left out " + deleted + " messages that the limits of the old server have deleted");
+                report.note(
+                        "left out " + count(deleted, "message") + " that the limits of the old server have deleted");
             }
             bytesRead += contents.onDisk().fileBytes() - kept.fileBytes();
             report.expectedFirst = Math.max(kept.first(), report.keptFirst);

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.importer.filestore;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.config.syntax.GoDuration;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
@@ -67,7 +69,8 @@ public final class TargetLimits {
                         .count();
         if (channelsMax > 0 && needed > channelsMax) {
             losses.add("the import needs " + needed + " channels, including the " + existingChannels
-                    + " that exist here; max_channels is " + channelsMax);
+                    + (existingChannels == 1 ? " that exists" : " that exist") + " here; max_channels is "
+                    + channelsMax);
         }
         for (ChannelInfo channel : channels.values()) {
             losses.addAll(lossesOf(channel, store, options));
@@ -117,7 +120,8 @@ public final class TargetLimits {
             causes.add("max_age is " + GoDuration.print(Duration.ofNanos(retention.ageNanosMax())));
         }
         return Optional.of("channel " + channel.getName() + " would lose " + (old.messages() - kept.messages())
-                + " of its " + old.messages() + " messages (" + old.first() + " to " + (kept.first() - 1) + "); "
+                + " of its " + count(old.messages(), "message") + " (" + old.first() + " to " + (kept.first() - 1)
+                + "); "
                 + String.join("; ", causes));
     }
 

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.importer.live;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.cli.importer.ImportBatcher;
 import io.stanchion.node.cli.importer.MessageBatch;
 import io.stanchion.node.cli.importer.StoredMessage;
@@ -270,10 +272,12 @@ final class ChannelCopy {
             notes.add("the old server no longer has this channel; if it is not needed, " + DELETE_HERE);
         }
         if (expired > 0) {
-            notes.add("the limits of the old server deleted " + expired + " messages before they were copied");
+            notes.add("the limits of the old server deleted "
+                    + count(expired, "message before it was", "messages before they were") + " copied");
         }
         if (placeholders > 0) {
-            notes.add(placeholders + " messages are missing at the old server; they are empty here");
+            notes.add(count(placeholders, "message is", "messages are") + " missing at the old server; "
+                    + (placeholders == 1 ? "it is" : "they are") + " empty here");
         }
         if (fromFuture > 0) {
             notes.add("timestamps were more than a minute in the future; those messages have the time of the import");

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.importer.live;
 
+import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.cli.importer.ImportBatcher;
 import io.stanchion.node.cli.importer.StoredDurable;
 import io.stanchion.proto.QualifiedName;
@@ -117,9 +118,9 @@ final class DurableCopies {
     static String repetition(AckFloor floor, long first) {
         return String.format(
                 Locale.ROOT,
-                "%s has %,d unacknowledged messages, so it gets messages %d to %d again%s",
+                "%s has %s, so it gets messages %d to %d again%s",
                 SourceDurable.describe(floor.durable().name()),
-                floor.durable().pending(),
+                HumanFormat.count(floor.durable().pending(), "unacknowledged message", "unacknowledged messages"),
                 floor.resumesAt(first),
                 floor.durable().lastSent(),
                 floor.isFlagged(first) ? "" : ", without the redelivered flag");

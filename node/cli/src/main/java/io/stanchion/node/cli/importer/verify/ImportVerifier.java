@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.importer.verify;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.cli.importer.StoredDurable;
 import io.stanchion.node.cli.importer.TargetReader;
 import io.stanchion.node.cli.importer.filestore.ChannelMessages;
@@ -195,8 +197,8 @@ public final class ImportVerifier {
             differ(original.name() + " continues with message " + resumesHereAt + " here, and with " + resumesAt
                     + " at the old server");
         } else if (acknowledgedHere != acknowledged) {
-            differ(original.name() + " has acknowledged " + acknowledgedHere + " messages after message " + resumesAt
-                    + " here, and " + acknowledged + " at the old server");
+            differ(original.name() + " has acknowledged " + count(acknowledgedHere, "message") + " after message "
+                    + resumesAt + " here, and " + acknowledged + " at the old server");
         }
     }
 
@@ -210,7 +212,8 @@ public final class ImportVerifier {
                     + " or an earlier one at the old server");
         } else {
             notes.add(name + " continues with message " + resumesHereAt + " here. The old server does not show which "
-                    + original.pending() + " messages up to " + original.lastSent() + " are unacknowledged");
+                    + count(original.pending(), "message") + " up to " + original.lastSent()
+                    + (original.pending() == 1 ? " is" : " are") + " unacknowledged");
         }
     }
 
