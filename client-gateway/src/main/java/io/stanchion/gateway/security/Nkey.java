@@ -27,9 +27,13 @@ public final class Nkey {
     public enum Role {
         USER(0xA0),
         ACCOUNT(0x00),
-        OPERATOR(0x70);
+        OPERATOR(0x70),
+        SERVER(0x68),
+        CLUSTER(0x10),
+        /** An X25519 key, which encrypts and cannot sign. */
+        CURVE(0xB8);
 
-        private final int prefix;
+        final int prefix;
 
         Role(int prefix) {
             this.prefix = prefix;

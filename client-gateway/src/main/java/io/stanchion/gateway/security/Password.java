@@ -23,6 +23,7 @@ public final class Password {
     private static final Pattern COMPLETE_HASH =
             Pattern.compile("\\$2[abxy]\\$(?:0[4-9]|[12]\\d|3[01])\\$[./A-Za-z0-9]{53}");
 
+    private static final int SALT_BYTES = 16;
     private static final String ALGORITHM = "HmacSHA256";
     private static final SecretKeySpec PROCESS_KEY = newKey();
 
@@ -45,6 +46,17 @@ public final class Password {
             throw new IllegalArgumentException("begins like a bcrypt hash, but is not a complete one");
         }
         return password;
+    }
+
+    /**
+     * Returns a bcrypt hash with a new salt, for a configuration file.
+     *
+     * @param cost 4 to 31; each step doubles the time of a comparison
+     */
+    public static String hash(char[] password, int cost) {
+        byte[] salt = new byte[SALT_BYTES];
+        new SecureRandom().nextBytes(salt);
+        return OpenBSDBCrypt.generate("2a", password, salt, cost);
     }
 
     /** Whether {@link #matches} may take a tenth of a second, too long for an event loop. */

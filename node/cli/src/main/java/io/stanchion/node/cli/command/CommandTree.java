@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.command;
 
+import io.stanchion.node.cli.command.credentials.NkeyCommand;
+import io.stanchion.node.cli.command.credentials.PasswdCommand;
 import io.stanchion.node.cli.command.option.UsageErrors;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -15,6 +17,8 @@ public final class CommandTree {
             RestoreCommand.class,
             CheckUpgradeCommand.class,
             ImportCommand.class,
+            PasswdCommand.class,
+            NkeyCommand.class,
             PrepareCommand.class,
             VersionCommand.class,
             CompletionCommand.class,
