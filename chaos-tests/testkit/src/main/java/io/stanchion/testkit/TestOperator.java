@@ -86,6 +86,11 @@ public final class TestOperator {
         return issue(id(other), "account", issuedAt, "," + NO_LIMITS + more);
     }
 
+    /** A JWT of the account that has expired one second after it was issued. */
+    public String expiredAccountJwt(long issuedAt) {
+        return issue(operator, id(account), "account", Duration.ofSeconds(1), issuedAt, "," + NO_LIMITS);
+    }
+
     /** With which an account lets another one import a stream. */
     public static String activation(NKey exporter, NKey importer, String stream, Duration validity) {
         String content = ",\"kind\":\"stream\",\"subject\":\"" + stream + "\"";

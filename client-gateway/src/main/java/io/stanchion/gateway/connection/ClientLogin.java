@@ -285,7 +285,10 @@ final class ClientLogin {
         }
         compareLater(shown, () -> {
             JwtLogin.Result result = token.check(tokens, shown, nonce);
-            loopContext.tryExecute(() -> concludeToken(result, shown, startNanos, onAccepted));
+            loopContext.tryExecute(() -> token.concludeOrFetch(
+                    result,
+                    last -> concludeToken(last, shown, startNanos, onAccepted),
+                    present -> checkToken(present, shown, startNanos, onAccepted)));
         });
     }
 

@@ -10,7 +10,9 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +34,15 @@ final class JwtLogin {
     private @Nullable JwtPrincipal principal;
     private @Nullable Future<?> renewal;
 
-    /** The result of a check: a principal, or the reason for the rejection. */
-    record Result(@Nullable JwtPrincipal principal, String refusal) {}
+    /** The fetch of the account for the current CONNECT; null if there was none. */
+    private @Nullable CompletableFuture<String> fetch;
+
+    /**
+     * The result of a check: a principal, or the reason for the rejection.
+     *
+     * @param missingAccount see {@link JwtException#missingAccount}
+     */
+    record Result(@Nullable JwtPrincipal principal, String refusal, String missingAccount) {}
 
     JwtLogin(
             Connection connection,
@@ -51,13 +60,40 @@ final class JwtLogin {
     /** Any thread. Never throws, because the client waits for the reply. */
     Result check(JwtVerifier tokens, Credentials shown, String nonce) {
         try {
-            return new Result(tokens.check(shown, nonce, name.ip(), port.type()), "");
+            return new Result(tokens.check(shown, nonce, name.ip(), port.type()), "", "");
         } catch (JwtException e) {
-            return new Result(null, String.valueOf(e.getMessage()));
+            return new Result(null, String.valueOf(e.getMessage()), e.missingAccount());
         } catch (RuntimeException e) {
             log.error("{} - the JWT cannot be checked: {}", name, e.toString());
-            return new Result(null, "the JWT cannot be checked");
+            return new Result(null, "the JWT cannot be checked", "");
         }
+    }
+
+    /**
+     * Concludes a check, unless it has lacked the JWT of the account. That JWT is fetched first, at most once for each CONNECT. Both
+     * callbacks run on the event loop.
+     *
+     * @param checkAgain called when the JWT has arrived
+     */
+    void concludeOrFetch(Result result, Consumer<Result> conclude, Consumer<JwtVerifier> checkAgain) {
+        JwtVerifier tokens = port.authenticator().jwtVerifier();
+        if (tokens == null || result.missingAccount().isEmpty() || fetch != null || connection.isClosed()) {
+            conclude.accept(result);
+            return;
+        }
+        fetch = tokens.tryFetchAccount(result.missingAccount(), name.ip());
+        if (fetch == null) {
+            conclude.accept(result);
+            return;
+        }
+        fetch.thenAccept(failure -> loopContext.tryExecute(() -> {
+            JwtVerifier present = port.authenticator().jwtVerifier(); // a reload may have replaced it
+            if (failure.isEmpty() && present != null && !connection.isClosed()) {
+                checkAgain.accept(present);
+            } else {
+                conclude.accept(new Result(null, result.refusal() + (failure.isEmpty() ? "" : ": " + failure), ""));
+            }
+        }));
     }
 
     /** Whether the client has logged in with a JWT. */
@@ -116,7 +152,7 @@ final class JwtLogin {
 
     /** A timer that fires too early does no harm: the login is renewed, and the timer is set again. */
     private void schedule() {
-        stop();
+        cancelRenewal();
         JwtPrincipal present = principal;
         if (present != null && !present.until().equals(Instant.MAX)) {
             Duration left = Duration.between(Instant.now(), present.until());
@@ -127,7 +163,16 @@ final class JwtLogin {
         }
     }
 
+    /** Called before each CONNECT, and when the connection ends. */
     void stop() {
+        cancelRenewal();
+        if (fetch != null) {
+            fetch.cancel(false);
+            fetch = null;
+        }
+    }
+
+    private void cancelRenewal() {
         if (renewal != null) {
             renewal.cancel(false);
             renewal = null;

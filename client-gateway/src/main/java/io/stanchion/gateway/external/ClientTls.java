@@ -1,22 +1,9 @@
 package io.stanchion.gateway.external;
 
-import io.stanchion.gateway.security.tls.CertificateSelector;
-import io.stanchion.gateway.security.tls.CertifiedKey;
-import io.stanchion.gateway.security.tls.TlsErrors;
+import io.stanchion.gateway.security.tls.ClientTlsFiles;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
-import io.stanchion.gateway.security.tls.TrustedAuthorities;
 import java.io.IOException;
-import java.net.Socket;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
-import java.util.List;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,58 +17,16 @@ final class ClientTls {
 
     /** @throws IOException with one line that names the setting */
     static SSLContext contextOf(ExternalNatsConfig.Tls tls) throws IOException {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys(tls), trust(tls), new SecureRandom());
-            return tls.skipsVerification() ? context : new NameCheckingContext(context, tls.serverName());
-        } catch (GeneralSecurityException e) {
-            throw new IOException("streaming.tls: " + TlsErrors.of(e), e);
-        }
-    }
-
-    private static KeyManager @Nullable [] keys(ExternalNatsConfig.Tls tls) throws IOException {
-        if (tls.certificateFile().isEmpty()) {
-            return null;
-        }
-        CertifiedKey own = CertifiedKey.read(
-                new Named("streaming.tls.client_cert", tls.certificateFile()),
-                new Named("streaming.tls.client_key", tls.keyFile()));
-        return new KeyManager[] {new CertificateSelector(List.of(own))};
-    }
-
-    private static TrustManager @Nullable [] trust(ExternalNatsConfig.Tls tls) throws IOException {
+        SSLContext context = new ClientTlsFiles(
+                        new Named("streaming.tls.client_cert", tls.certificateFile()),
+                        new Named("streaming.tls.client_key", tls.keyFile()),
+                        new Named("streaming.tls.client_ca", tls.authorityFile()),
+                        tls.skipsVerification())
+                .newContext();
         if (tls.skipsVerification()) {
             log.warn("STREAM: the certificate of the NATS server is not verified (streaming.tls.skip_verify)");
-            return new TrustManager[] {new TrustAllManager()};
-        } else if (tls.authorityFile().isEmpty()) {
-            return null; // the JVM's default trust store
+            return context;
         }
-        return new TrustManager[] {TrustedAuthorities.read("streaming.tls.client_ca", tls.authorityFile())};
-    }
-
-    /** Accepts every certificate, as {@code skip_verify} requests. */
-    private static final class TrustAllManager extends X509ExtendedTrustManager {
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {}
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
-        }
+        return new NameCheckingContext(context, tls.serverName());
     }
 }

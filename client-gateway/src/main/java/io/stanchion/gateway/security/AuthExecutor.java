@@ -22,6 +22,7 @@ public final class AuthExecutor {
     private static final int THREADS = 2;
 
     private final Executor threads;
+    private final int threadsMax;
     private final Object changing = new Object();
 
     // Guarded by the lock
@@ -30,28 +31,34 @@ public final class AuthExecutor {
 
     private int working;
 
-    AuthExecutor(Executor threads) {
+    AuthExecutor(Executor threads, int threadsMax) {
         this.threads = threads;
+        this.threadsMax = threadsMax;
     }
 
     /** Uses two threads, so that a burst of logins leaves CPUs for other work. Idle threads exit. */
     public static AuthExecutor start(String threadName) {
+        return start(threadName, THREADS);
+    }
+
+    /** For steps of a login that wait for the network instead of the CPU. */
+    public static AuthExecutor start(String threadName, int threadsMax) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
+                threadsMax,
+                threadsMax,
                 1,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 new DefaultThreadFactory(threadName, true));
         threads.allowCoreThreadTimeOut(true);
-        return new AuthExecutor(threads);
+        return new AuthExecutor(threads, threadsMax);
     }
 
     /** @param comparison must not throw */
     public void add(String address, Runnable comparison) {
         synchronized (changing) {
             waiting.computeIfAbsent(address, first -> new LinkedHashSet<>()).add(comparison);
-            if (working == THREADS) {
+            if (working == threadsMax) {
                 return;
             }
             working++;

@@ -8,6 +8,7 @@ public final class JwtException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final Failure failure;
+    private final String missingAccount;
 
     /** Selects the error for a client that is already connected. During the login, all failures produce the same error. */
     public enum Failure {
@@ -22,8 +23,18 @@ public final class JwtException extends Exception {
     }
 
     public JwtException(Failure failure, String message) {
+        this(failure, message, "");
+    }
+
+    public JwtException(Failure failure, String message, String missingAccount) {
         super(message);
         this.failure = failure;
+        this.missingAccount = missingAccount;
+    }
+
+    /** The public key of the account, if the login has failed for lack of a valid JWT of that account; otherwise empty. */
+    public String missingAccount() {
+        return missingAccount;
     }
 
     public Failure failure() {

@@ -27,6 +27,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -63,6 +64,11 @@ class TokenLoginTest {
         @Override
         public JwtPrincipal check(Credentials shown, String nonce, String ip, ConnectionType type) throws JwtException {
             return jwtAuthenticator.check(shown, nonce, ip, type);
+        }
+
+        @Override
+        public CompletableFuture<String> tryFetchAccount(String key, String ip) {
+            return jwtAuthenticator.tryFetchAccount(key, ip);
         }
 
         @Override

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class AuthExecutorTest {
     private final Queue<Runnable> thread = new ArrayDeque<>();
-    private final AuthExecutor logins = new AuthExecutor(thread::add);
+    private final AuthExecutor logins = new AuthExecutor(thread::add, 2);
     private final List<String> done = new ArrayList<>();
 
     @Test

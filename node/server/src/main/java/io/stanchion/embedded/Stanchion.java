@@ -69,7 +69,8 @@ public final class Stanchion implements AutoCloseable {
     }
 
     /**
-     * Returns the base URL of the monitoring pages, such as {@code http://127.0.0.1:8222}; empty if monitoring is off.
+     * Returns the base URL of the monitoring pages, such as {@code http://127.0.0.1:8222}, with {@code http_base_path} at its
+     * end; empty if monitoring is off.
      *
      * @throws IllegalStateException if the node has not started yet
      */
@@ -78,7 +79,7 @@ public final class Stanchion implements AutoCloseable {
         int port = host.ports().monitor();
         return port == 0
                 ? Optional.empty()
-                : Optional.of(url(monitor.secure() ? "https" : "http", monitor.host(), port));
+                : Optional.of(url(monitor.secure() ? "https" : "http", monitor.host(), port) + monitor.basePath());
     }
 
     private static String url(String scheme, String address, int port) {

@@ -92,6 +92,15 @@ public record AccountJwt(
                 .anyMatch(importClaim -> importClaim.exporter().equals(other));
     }
 
+    /** The public keys of the accounts that this account imports from. */
+    public List<String> exporters() {
+        return importsExports.imports().stream()
+                .map(ImportsExports.ImportClaim::exporter)
+                .distinct()
+                .filter(key -> Nkey.parse(Role.ACCOUNT, key) != null)
+                .toList();
+    }
+
     boolean hasRevoked(Jwt user) {
         return isRevoked(user, revocations);
     }

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the chain of trust from operator to account to user, as nats-server does in operator mode. Thread-safe.
@@ -30,6 +32,7 @@ public final class JwtAuthenticator implements JwtVerifier {
     private final TrustedOperators trustedOperators;
     private final AccountJwtCache accounts;
     private final InstantSource clock;
+    private volatile AccountSource source = AccountSource.NONE;
 
     /**
      * The credentials and the address with which a client logged in.
@@ -62,6 +65,16 @@ public final class JwtAuthenticator implements JwtVerifier {
         return accounts;
     }
 
+    /** From now on, logins to an account without a valid JWT ask this source. */
+    public void fetchFrom(AccountSource accountSource) {
+        source = accountSource;
+    }
+
+    @Override
+    public @Nullable CompletableFuture<String> tryFetchAccount(String key, String ip) {
+        return source.tryFetch(key, ip);
+    }
+
     @Override
     public JwtPrincipal check(Credentials shown, String nonce, String ip, ConnectionType type) throws JwtException {
         if (shown.jwt().isEmpty()) {
@@ -76,7 +89,8 @@ public final class JwtAuthenticator implements JwtVerifier {
         try {
             return authenticate(new Proof(user, hasSigned(user, nonce, shown.signature()), ip, type));
         } catch (JwtException e) {
-            throw new JwtException(e.failure(), "JWT User " + user.head().subject() + " - " + e.getMessage());
+            throw new JwtException(
+                    e.failure(), "JWT User " + user.head().subject() + " - " + e.getMessage(), e.missingAccount());
         }
     }
 
@@ -180,9 +194,17 @@ public final class JwtAuthenticator implements JwtVerifier {
         if (!trustedOperators.allowsAccount(user.account())) {
             throw new JwtException("the account is not in resolver_pinned_accounts");
         }
-        AccountJwt account = accounts.find(user.account());
+        try {
+            return validJwtOf(user.account(), now);
+        } catch (JwtException e) {
+            throw new JwtException(e.failure(), String.valueOf(e.getMessage()), user.account());
+        }
+    }
+
+    private AccountJwt validJwtOf(String key, Instant now) throws JwtException {
+        AccountJwt account = accounts.find(key);
         if (account == null) {
-            throw new JwtException(Failure.ACCOUNT_EXPIRED, "there is no JWT of the account " + user.account());
+            throw new JwtException(Failure.ACCOUNT_EXPIRED, "there is no JWT of the account " + key);
         }
         if (!trustedOperators.issuers().contains(account.head().issuer())) {
             throw new JwtException("the account JWT is not signed by an operator of this server");

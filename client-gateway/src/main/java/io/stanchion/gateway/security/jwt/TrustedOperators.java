@@ -30,13 +30,19 @@ public record TrustedOperators(
                 Set.copyOf(pinnedAccounts));
     }
 
-    /** Reads the JWT of an account, and checks that one of the operators has issued it. */
+    /** Reads the JWT of an account, and checks that one of the operators has issued it and that it is valid now. */
     public AccountJwt read(String token, Instant now) throws JwtException {
+        AccountJwt account = read(token);
+        account.head().checkTime(now, Failure.ACCOUNT_EXPIRED);
+        return account;
+    }
+
+    /** Reads the JWT of an account, and checks that one of the operators has issued it. It may have expired. */
+    public AccountJwt read(String token) throws JwtException {
         AccountJwt account = AccountJwt.decode(token);
         if (!issuers.contains(account.head().issuer())) {
             throw new JwtException("is not signed by an operator of this server");
         }
-        account.head().checkTime(now, Failure.ACCOUNT_EXPIRED);
         return account;
     }
 

@@ -51,7 +51,9 @@ public final class Main {
                 ConfigLoader.Action next = new ConfigLoader(program).load(arguments);
                 return next instanceof ConfigLoader.Run loaded ? loaded.config() : run.config();
             };
-            Runtime.getRuntime().halt(new NodeProcess(program, run.config(), again).run());
+            int status = new NodeProcess(program, run.config(), again).run();
+            LogSetup.flush();
+            Runtime.getRuntime().halt(status);
         } else if (action instanceof ConfigLoader.SendSignal signal) {
             send(signal.text());
         } else if (action instanceof ConfigLoader.ShowConfig shown) {

@@ -88,7 +88,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     static void logStartFailure(List<String> reasons) {
         try {
             LogFile terminal = new LogFile("", 0, 0);
-            LogSetup.apply(new LogConfig(false, false, false, false, false, LogTime.LOCAL, terminal));
+            LogSetup.apply(new LogConfig(false, false, false, false, false, LogTime.LOCAL, terminal, null));
             reasons.forEach(reason -> log.error(LogSetup.fatal(), FAILED, reason));
         } catch (IOException e) {
             reasons.forEach(errors()::println);

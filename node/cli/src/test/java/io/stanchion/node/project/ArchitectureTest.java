@@ -184,6 +184,7 @@ class ArchitectureTest {
             "io.stanchion.gateway.connection..",
             "io.stanchion.gateway.websocket..",
             "io.stanchion.node.peer..",
+            "io.stanchion.node.cli.logging..",
             "io.stanchion.node.monitor..");
 
     @ArchTest

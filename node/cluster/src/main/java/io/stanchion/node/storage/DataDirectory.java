@@ -37,12 +37,16 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     /** The directory in which "stanchion restore" builds a data directory, before its parts are moved into place. */
     public static final String UNFINISHED_RESTORE = "unfinished-restore";
 
+    /** The directory with the JWTs that were fetched from an account server. */
+    public static final String ACCOUNTS = "accounts";
+
     static final String PERMISSIONS_HINT = "see that this user may write there, or choose another with dir";
     private static final List<String> DATA = List.of("raft", "db", "install", "serve");
     private static final List<String> OWN_FILES = List.of(
             Identity.FILE,
             Identity.FILE + DurableFile.NEXT,
             CipherFile.NAME,
+            ACCOUNTS,
             DirectoryLock.FILE,
             "raft",
             "db",

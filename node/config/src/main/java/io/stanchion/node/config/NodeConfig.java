@@ -3,6 +3,7 @@ package io.stanchion.node.config;
 import io.stanchion.gateway.net.GatewayConfig;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The complete configuration of one node.
@@ -58,9 +59,10 @@ public record NodeConfig(
     /**
      * @param port 0 if there is no monitoring, -1 for any free one
      * @param secure whether the pages are served over TLS
+     * @param basePath the prefix of all paths, such as {@code /nats}; empty for none
      * @param metricsMax maximum number of channels, and of subscriptions, with their own metrics
      */
-    public record MonitorConfig(String host, int port, boolean secure, int metricsMax) {
+    public record MonitorConfig(String host, int port, boolean secure, String basePath, int metricsMax) {
         public boolean isOn() {
             return port != 0;
         }
@@ -72,6 +74,7 @@ public record NodeConfig(
      * @param debug connection events
      * @param trace protocol traffic
      * @param raft the messages of the Raft library
+     * @param syslog null unless the log goes to syslog
      */
     public record LogConfig(
             boolean debug,
@@ -80,7 +83,8 @@ public record NodeConfig(
             boolean streamingTrace,
             boolean raft,
             LogTime time,
-            LogFile file) {}
+            LogFile file,
+            @Nullable SyslogConfig syslog) {}
 
     /**
      * @param name empty for the terminal

@@ -1,6 +1,7 @@
 package io.stanchion.node.config;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The source of account JWTs, besides those in the configuration.
@@ -8,12 +9,20 @@ import java.time.Duration;
  * @param directory where a node stores all account JWTs; empty if it has only those in the configuration
  * @param deletion what happens to the file of a deleted account
  * @param accountsMax maximum number of accounts in the directory
- * @param compareInterval interval between two comparisons with other nodes
+ * @param compareInterval interval between two comparisons with other nodes, or with the account server
+ * @param server null unless the JWTs are fetched from a URL
  */
-public record ResolverConfig(String directory, Deletion deletion, long accountsMax, Duration compareInterval) {
+public record ResolverConfig(
+        String directory,
+        Deletion deletion,
+        long accountsMax,
+        Duration compareInterval,
+        @Nullable AccountServerConfig server) {
     public static final Duration COMPARE_INTERVAL = Duration.ofMinutes(1);
     public static final ResolverConfig MEMORY =
-            new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, COMPARE_INTERVAL);
+            new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, COMPARE_INTERVAL, null);
+
+    private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(2);
 
     /** What happens when an operator deletes an account. */
     public enum Deletion {
@@ -21,6 +30,10 @@ public record ResolverConfig(String directory, Deletion deletion, long accountsM
         /** The file is renamed, and no longer read. */
         RENAMES,
         REMOVES
+    }
+
+    public static ResolverConfig of(AccountServerConfig server) {
+        return new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, REFRESH_INTERVAL, server);
     }
 
     public boolean hasDirectory() {

@@ -7,6 +7,7 @@ import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.Settings;
 import io.stanchion.testkit.Documents;
+import io.stanchion.testkit.TestOperator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,9 @@ class ReferencePageTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void shouldShowConfigurationsThatWork(String text) throws IOException, InvalidConfigException {
+    void shouldShowConfigurationsThatWork(String text) throws Exception {
+        TestOperator operator = new TestOperator();
+        text = text.replace("/etc/stanchion/operator.jwt", operator.operatorJwt(""));
         Path file = Files.writeString(directory.resolve("sample.conf"), text);
         List<String> arguments = new ArrayList<>(List.of("-c", file.toString()));
         if (text.contains("cluster {")) {

@@ -39,13 +39,22 @@ final class AdminApi {
             "cross-origin-resource-policy", "same-origin",
             "x-content-type-options", "nosniff");
 
+    private final String root;
     private final ApiAccess access;
     private final Function<AdminRequest, AdminReply> operator;
 
-    /** @param operator serves the admin requests of this node */
-    AdminApi(Supplier<AdminConfig> admin, LoginThrottle loginThrottle, Function<AdminRequest, AdminReply> operator) {
+    /**
+     * @param basePath the prefix of all paths, for answers that name paths; requests arrive without it
+     * @param operator serves the admin requests of this node
+     */
+    AdminApi(
+            String basePath,
+            Supplier<AdminConfig> admin,
+            LoginThrottle loginThrottle,
+            Function<AdminRequest, AdminReply> operator) {
         this.access = new ApiAccess(admin, loginThrottle);
         this.operator = operator;
+        this.root = basePath + ROOT;
     }
 
     static boolean isAt(String path) {
@@ -102,7 +111,7 @@ final class AdminApi {
                 default -> {
                     NamedRequest named = NamedRequest.of(word)
                             .orElseThrow(() -> new DeniedException(
-                                    Page.NOT_FOUND, "there is no request \"" + word + "\"; " + ROOT + " lists them"));
+                                    Page.NOT_FOUND, "there is no request \"" + word + "\"; " + root + " lists them"));
                     yield answer(named, request);
                 }
             };
@@ -186,8 +195,10 @@ final class AdminApi {
         return page(JsonRecords.compact(new WhoAmI(!operator.isEmpty(), operator, access.hasAdmins(), reason)));
     }
 
-    private static Index index() {
-        return new Index(Arrays.stream(NamedRequest.values()).map(Endpoint::of).toList());
+    private Index index() {
+        return new Index(Arrays.stream(NamedRequest.values())
+                .map(named -> Endpoint.of(root, named))
+                .toList());
     }
 
     private record Refusal(
@@ -202,10 +213,10 @@ final class AdminApi {
     private record Index(List<Endpoint> requests) {}
 
     private record Endpoint(String method, String path, List<String> parameters, boolean operatorsOnly) {
-        static Endpoint of(NamedRequest named) {
+        static Endpoint of(String root, NamedRequest named) {
             return new Endpoint(
                     named.kind() == Kind.CHANGE ? "POST" : "GET",
-                    ROOT + "/" + named.word(),
+                    root + "/" + named.word(),
                     List.copyOf(named.parameters()),
                     named.kind() != Kind.QUERY);
         }

@@ -121,8 +121,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         try {
-            RequestTarget target = RequestTarget.parse(request.uri());
-            if (AdminApi.isAt(target.path())) {
+            RequestTarget target = RequestTarget.parse(request.uri()).tryBelow(pages.basePath());
+            if (target == null) {
+                send(ctx, response(Page.notFound()));
+            } else if (AdminApi.isAt(target.path())) {
                 ApiRequest asked = ApiRequest.of(
                         request, target, (InetSocketAddress) ctx.channel().remoteAddress());
                 abandon = threads.execute(

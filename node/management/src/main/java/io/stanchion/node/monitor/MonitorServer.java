@@ -92,7 +92,7 @@ public final class MonitorServer implements AutoCloseable {
             InstantSource clock,
             Function<AdminRequest, AdminReply> operator)
             throws IOException {
-        this.api = new AdminApi(node::admin, new LoginThrottle(System::nanoTime), operator);
+        this.api = new AdminApi(monitor.basePath(), node::admin, new LoginThrottle(System::nanoTime), operator);
         this.tls = monitor.secure() ? node::tls : () -> null;
         try {
             this.listener = bind(monitor);

@@ -100,7 +100,7 @@ public final class Pages {
 
     private Page find(String path, Query query) throws BadQueryException {
         return switch (path) {
-            case "/" -> Page.text(Page.OK, "text/html", INDEX);
+            case "/" -> withBasePath(Page.text(Page.OK, "text/html", INDEX));
             case "/livez" -> server.liveness();
             case "/readyz" -> server.readiness(query);
             case "/healthz" -> server.health(query);
@@ -113,7 +113,7 @@ public final class Pages {
             case "/accountz" -> accounts.accounts(query);
             case "/accstatz" -> traffic.accounts(query);
             case "/jsz" -> server.jetStream();
-            case "/streaming", "/streaming/" -> streaming.index();
+            case "/streaming", "/streaming/" -> withBasePath(streaming.index());
             case "/streaming/serverz" -> streaming.server(); // old readiness probes ask it, before there is a leader
             case "/streaming/storez" -> onceApplied(streaming::store);
             case "/streaming/clientsz" -> onceApplied(() -> streaming.clients(query));
@@ -121,11 +121,19 @@ public final class Pages {
             case "/streaming/memoryz" -> onceApplied(() -> streaming.memory(query));
             case "/streaming/isFTActive" -> streaming.faultTolerance();
             case METRICS -> metrics().render();
-            default ->
-                UiFiles.isAt(path)
-                        ? UiFiles.get(path)
-                        : Page.text(Page.NOT_FOUND, "text/plain", "404 page not found\n");
+            default -> UiFiles.isAt(path) ? UiFiles.get(path) : Page.notFound();
         };
+    }
+
+    /** Puts the base path before the links of an index page. */
+    private Page withBasePath(Page index) {
+        return new Page(
+                index.status(), index.contentType(), index.body().replace("href=\"/", "href=\"" + basePath() + "/"));
+    }
+
+    /** The prefix of all paths on the monitoring port; empty for none. The paths of this class do not include it. */
+    String basePath() {
+        return here.basePath();
     }
 
     /**

@@ -46,19 +46,15 @@ final class UiFiles {
         String name = path.equals(ROOT) ? INDEX : path.substring(ROOT.length() + 1);
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         if (type == null || !name.matches("[a-z]+\\.[a-z]+")) {
-            return notFound();
+            return Page.notFound();
         }
         try (InputStream file = UiFiles.class.getResourceAsStream("ui/" + name)) {
             return file == null
-                    ? notFound()
+                    ? Page.notFound()
                     : Page.text(Page.OK, type, new String(file.readAllBytes(), StandardCharsets.UTF_8))
                             .with(HEADERS);
         } catch (IOException e) {
             throw new UncheckedIOException("the file belongs to this program", e);
         }
-    }
-
-    private static Page notFound() {
-        return Page.text(Page.NOT_FOUND, "text/plain", "404 page not found\n");
     }
 }

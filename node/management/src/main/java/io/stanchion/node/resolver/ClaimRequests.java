@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.security.JwtException;
+import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.node.task.PeriodicTask;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node that was not running misses a change. So each node regularly asks another one for all accounts, and keeps the latest JWT of
  * each.
  */
-public final class ClaimRequests implements AutoCloseable {
+public final class ClaimRequests implements AccountResolver {
     private static final Logger log = LoggerFactory.getLogger(ClaimRequests.class);
 
     /** The retry interval until another node has answered for the first time. */
@@ -59,6 +60,7 @@ public final class ClaimRequests implements AutoCloseable {
     }
 
     /** Serves operators, and compares the accounts with another node regularly. */
+    @Override
     public void start(ScheduledExecutorService timers) {
         updates.serveEachAccount();
         endpoints.serve("$SYS.REQ.CLAIMS.UPDATE", (subject, body, reply) -> updates.update("", body, reply));
@@ -85,7 +87,11 @@ public final class ClaimRequests implements AutoCloseable {
     }
 
     /** Switches to other trusted operators, after loading the accounts for them. Any thread. */
-    public void change(JwtAuthenticator changed) throws IOException {
+    @Override
+    public void change(@Nullable JwtVerifier reloaded) throws IOException {
+        if (!(reloaded instanceof JwtAuthenticator changed)) {
+            return;
+        }
         try {
             endpoints
                     .submit(() -> {

@@ -27,8 +27,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class JwtDirectory {
     private static final Logger log = LoggerFactory.getLogger(JwtDirectory.class);
-    private static final String SUFFIX = ".jwt";
     private static final String DELETED = ".deleted";
+
+    /** nats-account-server can put each file into a subdirectory with the last two characters of its key. These are only read. */
+    private static final String SHARDS = "[A-Z2-7][A-Z2-7]";
 
     private final ResolverConfig config;
     private final Path directory;
@@ -68,11 +70,12 @@ public final class JwtDirectory {
         for (AccountJwt account : configured) {
             removeDeleted(account, accounts, kept);
         }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
-            for (Path file : files) {
-                read(file, changed, kept);
+        try (DirectoryStream<Path> shards = Files.newDirectoryStream(directory, SHARDS)) {
+            for (Path shard : shards) {
+                readAll(shard, changed, kept);
             }
         }
+        readAll(directory, changed, kept);
         for (AccountJwt account : configured) {
             if (account.equals(accounts.find(account.head().subject()))) {
                 write(account);
@@ -91,15 +94,20 @@ public final class JwtDirectory {
         }
     }
 
+    private static void readAll(Path directory, JwtAuthenticator jwtAuthenticator, AccountDeletions deletions)
+            throws IOException {
+        for (Path file : JwtFile.allIn(directory)) {
+            read(file, jwtAuthenticator, deletions);
+        }
+    }
+
     /** An unusable file does not keep the other accounts from connecting. */
     private static void read(Path file, JwtAuthenticator jwtAuthenticator, AccountDeletions deletions) {
         try {
             AccountJwt account = jwtAuthenticator
                     .trustedOperators()
                     .read(JwtFile.read(file), Clock.systemUTC().instant());
-            if (!file.getFileName().toString().equals(account.head().subject() + SUFFIX)) {
-                throw new JwtException("belongs to another account than its name says");
-            }
+            JwtFile.checkName(file, account);
             deletions.check(account);
             adopt(account, jwtAuthenticator);
         } catch (JwtException e) {
@@ -107,7 +115,7 @@ public final class JwtDirectory {
         }
     }
 
-    private static void adopt(AccountJwt account, JwtAuthenticator jwtAuthenticator) {
+    static void adopt(AccountJwt account, JwtAuthenticator jwtAuthenticator) {
         if (jwtAuthenticator.accounts().put(account) && account.wantsMappings()) {
             log.warn(
                     "mappings of the account {} have no effect here",
@@ -122,9 +130,8 @@ public final class JwtDirectory {
         }
     }
 
-    /** The key has been checked, so the path cannot escape the directory. */
     private Path file(String key) {
-        return directory.resolve(key + SUFFIX);
+        return JwtFile.of(directory, key);
     }
 
     JwtAuthenticator jwtAuthenticator() {
@@ -189,7 +196,7 @@ public final class JwtDirectory {
         if (config.deletion() == Deletion.REMOVES) {
             Files.deleteIfExists(file);
         } else if (Files.exists(file)) {
-            Files.move(file, directory.resolve(key + SUFFIX + DELETED), StandardCopyOption.REPLACE_EXISTING);
+            Files.move(file, directory.resolve(file.getFileName() + DELETED), StandardCopyOption.REPLACE_EXISTING);
         }
         DurableFile.syncDirectory(directory);
         jwtAuthenticator.accounts().remove(key);

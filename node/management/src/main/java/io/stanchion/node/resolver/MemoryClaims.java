@@ -7,6 +7,7 @@ import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import java.time.Instant;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -15,26 +16,28 @@ import org.jspecify.annotations.Nullable;
  * Accepts new JWTs of the accounts in {@code resolver_preload} if the resolver has no directory, as nats-server does. They stay in effect
  * until a restart, or until a reload brings a later JWT. Thread-safe.
  */
-public final class MemoryClaims implements AutoCloseable {
+final class MemoryClaims implements AccountResolver {
     private final ClaimEndpoints endpoints;
+    private final ClaimUpdates updates;
     private final Lock lock = new ReentrantLock();
 
     // Guarded by the lock
     private final AccountJwtCache pushed = new AccountJwtCache();
     private @Nullable JwtVerifier tokens;
 
-    private MemoryClaims(Router system, JwtVerifier tokens) {
+    MemoryClaims(Router system, ClaimReplies claimReplies, JwtVerifier tokens) {
         this.endpoints = new ClaimEndpoints(system);
+        this.updates = new ClaimUpdates(endpoints, claimReplies, this::save);
         this.tokens = tokens;
     }
 
-    public static MemoryClaims serve(Router system, ClaimReplies claimReplies, JwtVerifier tokens) {
-        MemoryClaims claims = new MemoryClaims(system, tokens);
-        new ClaimUpdates(claims.endpoints, claimReplies, claims::save).serveEachAccount();
-        return claims;
+    @Override
+    public void start(ScheduledExecutorService timers) {
+        updates.serveEachAccount();
     }
 
-    /** Called at a reload, before clients are checked. Pushed JWTs replace earlier preloaded ones, so that revoked users stay revoked. */
+    /** Pushed JWTs replace earlier preloaded ones, so that revoked users stay revoked. */
+    @Override
     public void change(@Nullable JwtVerifier reloaded) {
         lock.lock();
         try {

@@ -51,7 +51,7 @@ class AdminApiTest {
     }
 
     private AdminApi newApi(AdminConfig admin) {
-        return new AdminApi(() -> admin, new LoginThrottle(() -> 0), request -> {
+        return new AdminApi("", () -> admin, new LoginThrottle(() -> 0), request -> {
             passedOn.add(request);
             return reply;
         });

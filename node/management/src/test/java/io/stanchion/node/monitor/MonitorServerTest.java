@@ -50,6 +50,7 @@ class MonitorServerTest {
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private AdminReply adminReply = AdminReply.getDefaultInstance();
+    private String basePath = "";
 
     @AfterEach
     void close() throws Exception {
@@ -78,6 +79,26 @@ class MonitorServerTest {
         }
         assertThat(healthStatus(server)).isEqualTo(200);
         assertThat(isClosed(first)).isTrue();
+    }
+
+    @Test
+    void shouldServeEverythingBelowTheBasePath() throws Exception {
+        basePath = "/a/b";
+        MonitorServer server = start(HOST, -1);
+
+        for (String path : List.of("/a/b/healthz", "/a/b/ui", "/a/b/ui/main.js", "/streaming/isFTActive")) {
+            assertThat(get(server, path)).as(path).startsWith("HTTP/1.1 20");
+        }
+        for (String path : List.of("/", "/healthz", "/api", "/ui", "/a/bhealthz", "/a/b/../../healthz")) {
+            assertThat(get(server, path)).as(path).startsWith("HTTP/1.1 404");
+        }
+        assertThat(get(server, "/a/b")).contains("href=\"/a/b/varz\"");
+        assertThat(get(server, "/a/b/streaming")).contains("href=\"/a/b/streaming/serverz\"");
+        assertThat(get(server, "/a/b/api")).contains("\"/a/b/api/channels\"");
+    }
+
+    private String get(MonitorServer server, String path) throws IOException {
+        return ask(server, "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
     }
 
     @Test
@@ -360,7 +381,7 @@ class MonitorServerTest {
                 1_000,
                 Instant.EPOCH);
         MonitorServer server = MonitorServer.start(
-                new NodeInfo.Monitor(new NodeInfo.Address(host, port), isSecure),
+                new NodeInfo.Monitor(new NodeInfo.Address(host, port), isSecure, basePath),
                 nodeInfo,
                 node,
                 Clock.systemUTC(),

@@ -74,7 +74,7 @@ class PagesTest {
         InstantSource clock = InstantSource.fixed(NOW);
         node = new PopulatedNode(gateway);
         monitor = MonitorServer.start(
-                new NodeInfo.Monitor(new NodeInfo.Address(HOST, -1), false),
+                new NodeInfo.Monitor(new NodeInfo.Address(HOST, -1), false, ""),
                 nodeInfo,
                 node,
                 clock,

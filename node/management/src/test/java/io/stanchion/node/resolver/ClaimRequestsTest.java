@@ -71,8 +71,8 @@ class ClaimRequestsTest {
     }
 
     private ClaimRequests serve(String node, JwtAuthenticator accounts) throws Exception {
-        ResolverConfig config =
-                new ResolverConfig(directory.resolve(node).toString(), Deletion.RENAMES, 2, Duration.ofMillis(50));
+        ResolverConfig config = new ResolverConfig(
+                directory.resolve(node).toString(), Deletion.RENAMES, 2, Duration.ofMillis(50), null);
         ClaimRequests served =
                 new ClaimRequests(JwtDirectory.open(config, accounts), system, new ClaimReplies("node-" + node, "N"));
         served.start(timers);
@@ -231,13 +231,26 @@ class ClaimRequestsTest {
     }
 
     @Test
+    void shouldReadTheDirectoryOfAnAccountServer() throws Exception {
+        String id = operator.accountId();
+        Path shard = Files.createDirectories(directory.resolve("b").resolve(id.substring(id.length() - 2)));
+        Files.writeString(shard.resolve(id + ".jwt"), operator.accountJwt());
+        JwtAuthenticator started = newOperators();
+
+        serve("b", started).close();
+
+        assertThat(started.accounts().find(id)).isNotNull();
+    }
+
+    @Test
     void shouldUpdateOnlyPreloadedAccountsWithoutADirectory() throws Exception {
         requests.close();
         NKey account = TestOperator.newAccount();
         String subject = "$SYS.ACCOUNT." + TestOperator.id(account) + ".CLAIMS.UPDATE";
         String later = operator.accountJwt(account, 200);
 
-        try (MemoryClaims ignored = MemoryClaims.serve(system, new ClaimReplies("a", "N"), jwtAuthenticator)) {
+        try (MemoryClaims claims = new MemoryClaims(system, new ClaimReplies("a", "N"), jwtAuthenticator)) {
+            claims.start(timers);
             assertThat(ask(subject, later)).contains("not in resolver_preload");
             jwtAuthenticator.accounts().put(AccountJwt.decode(operator.accountJwt(account, 100)));
 
@@ -257,7 +270,8 @@ class ClaimRequestsTest {
         String id = TestOperator.id(account);
         jwtAuthenticator.accounts().put(AccountJwt.decode(operator.accountJwt(account, 100)));
 
-        try (MemoryClaims claims = MemoryClaims.serve(system, new ClaimReplies("a", "N"), jwtAuthenticator)) {
+        try (MemoryClaims claims = new MemoryClaims(system, new ClaimReplies("a", "N"), jwtAuthenticator)) {
+            claims.start(timers);
             assertThat(ask("$SYS.ACCOUNT." + id + ".CLAIMS.UPDATE", operator.accountJwt(account, 200)))
                     .contains("jwt updated");
 

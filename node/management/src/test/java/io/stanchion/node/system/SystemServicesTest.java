@@ -99,7 +99,7 @@ class SystemServicesTest {
                 1_000,
                 Instant.now());
         PopulatedNode node = new PopulatedNode(gateway);
-        NodeInfo.Monitor monitor = new NodeInfo.Monitor(new NodeInfo.Address("127.0.0.1", 0), false);
+        NodeInfo.Monitor monitor = new NodeInfo.Monitor(new NodeInfo.Address("127.0.0.1", 0), false, "");
         services = open(new SystemServices(
                 nodeInfo, node, new Pages(nodeInfo, monitor, node, Clock.systemUTC()), Clock.systemUTC()));
         ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();

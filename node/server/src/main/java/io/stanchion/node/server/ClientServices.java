@@ -33,7 +33,6 @@ import io.stanchion.node.cluster.GroupClock;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.delivery.LeaderContext;
 import io.stanchion.node.delivery.LeaderSettings;
@@ -43,10 +42,8 @@ import io.stanchion.node.delivery.deadletter.DeadLetterRules;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.resolver.AccountImports;
+import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.resolver.ClaimReplies;
-import io.stanchion.node.resolver.ClaimRequests;
-import io.stanchion.node.resolver.JwtDirectory;
-import io.stanchion.node.resolver.MemoryClaims;
 import io.stanchion.node.server.external.ClientAccess;
 import io.stanchion.node.server.external.ExternalClientAccess;
 import io.stanchion.node.server.lifecycle.CloseStack;
@@ -55,6 +52,7 @@ import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.admin.NodeInfo;
 import io.stanchion.proto.command.Refusal;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
@@ -111,11 +109,8 @@ final class ClientServices {
     /** The router of the system account. */
     private final Router system;
 
-    /** Null unless the account JWTs are stored in a directory. */
-    private final @Nullable ClaimRequests claims;
-
-    /** Null before the start, and unless the account JWTs exist only in the configuration. */
-    private volatile @Nullable MemoryClaims memoryClaims;
+    /** Null unless this node's NATS server has started in operator mode. */
+    private final @Nullable AccountResolver resolver;
 
     /** Used in operator mode. */
     private final AccountImports imports;
@@ -131,6 +126,7 @@ final class ClientServices {
      */
     ClientServices(
             NodeConfig config,
+            Path dataDirectory,
             Accounts accounts,
             ClusterLinks links,
             LocalReplica replica,
@@ -178,7 +174,7 @@ final class ClientServices {
                     admitting -> newService(QualifiedName.HOME, admitting, () -> true));
             this.own = null;
             this.gateway = NatsServer.withoutClients(config.gateway(), accounts);
-            this.claims = null;
+            this.resolver = null;
         } else {
             this.bus = accounts.named(config.accounts().streaming()).router();
             this.paths = closeStack.add("requests", newPaths(accounts));
@@ -187,7 +183,7 @@ final class ClientServices {
             this.access = own;
             this.gateway =
                     NatsServer.prepare(config.gateway(), accounts, replica.log()::isSaturated, links::isComplete);
-            this.claims = newClaims();
+            this.resolver = newResolver(dataDirectory);
         }
         this.imports = new AccountImports(gateway::change);
         followOperators();
@@ -218,18 +214,11 @@ final class ClientServices {
         gateway.orderBy(barrier);
     }
 
-    /** Reads the directory of account JWTs. Returns null if none is configured. */
-    private @Nullable ClaimRequests newClaims() throws IOException {
-        ResolverConfig resolver = config.accounts().resolver();
-        if (!resolver.hasDirectory()
-                || !(gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator)) {
-            return null;
-        }
-        return new ClaimRequests(JwtDirectory.open(resolver, jwtAuthenticator), system, newAnswers());
-    }
-
-    private ClaimReplies newAnswers() {
-        return new ClaimReplies(gateway.serverName(), gateway.serverId());
+    private @Nullable AccountResolver newResolver(Path dataDirectory) throws IOException {
+        ClaimReplies replies = new ClaimReplies(gateway.serverName(), gateway.serverId());
+        return gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator
+                ? AccountResolver.open(config.accounts(), dataDirectory, jwtAuthenticator, system, replies)
+                : null;
     }
 
     private AccountBuses newPaths(Accounts accounts) {
@@ -324,11 +313,8 @@ final class ClientServices {
         closeStack.add("last acks", acks.uncommitted()); // after the clients are gone
         closeStack.add("streaming service", access).start();
         closeStack.add("gateway", gateway);
-        if (claims != null) {
-            closeStack.add("requests for accounts", claims).start(timers);
-        } else if (own != null && gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator) {
-            memoryClaims =
-                    closeStack.add("requests for accounts", MemoryClaims.serve(system, newAnswers(), jwtAuthenticator));
+        if (resolver != null) {
+            closeStack.add("requests for accounts", resolver).start(timers);
         }
         var unused = timers.scheduleWithFixedDelay(
                 new PeriodicTask("sending acks again", acks.uncommitted()::resendOverdue),
@@ -422,12 +408,8 @@ final class ClientServices {
     }
 
     private void readAccountsFor(@Nullable JwtVerifier tokens) throws IOException {
-        if (claims != null && tokens instanceof JwtAuthenticator jwtAuthenticator) {
-            claims.change(jwtAuthenticator);
-        }
-        MemoryClaims pushed = memoryClaims;
-        if (pushed != null) {
-            pushed.change(tokens);
+        if (resolver != null) {
+            resolver.change(tokens);
         }
     }
 

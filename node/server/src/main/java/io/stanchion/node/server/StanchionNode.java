@@ -99,7 +99,8 @@ public final class StanchionNode implements AutoCloseable {
         this.member = new ClusterMember(config, storage, links, replica, reports, events, timers, closeStack);
         this.lines = new StartupBanner(
                 config, () -> replica.machine().view().totals().channels());
-        this.clients = new ClientServices(config, accounts, links, replica, member, reports, lines, timers, closeStack);
+        this.clients = new ClientServices(
+                config, storage.data().root(), accounts, links, replica, member, reports, lines, timers, closeStack);
 
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),
@@ -130,7 +131,8 @@ public final class StanchionNode implements AutoCloseable {
     private Pages startMonitor(NodeInfo nodeInfo, NodeView view) throws IOException {
         NodeInfo.Monitor monitor = new NodeInfo.Monitor(
                 new NodeInfo.Address(config.monitor().host(), config.monitor().port()),
-                config.monitor().secure());
+                config.monitor().secure(),
+                config.monitor().basePath());
         if (!config.monitor().isOn()) {
             return new Pages(nodeInfo, monitor, view, Clock.systemUTC());
         }

@@ -60,6 +60,9 @@ final class LogConfiguration extends AbstractConfiguration {
 
     private Appender newAppender() {
         LogLine layout = new LogLine(log.time());
+        if (log.syslog() != null) {
+            return new SyslogLog(log.syslog(), layout, TerminalLog.stream());
+        }
         return log.file().name().isEmpty() ? new TerminalLog(layout) : new FileLog(log.file(), layout);
     }
 

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.Marker;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.layout.AbstractStringLayout;
@@ -36,7 +35,16 @@ final class LogLine extends AbstractStringLayout {
     @Override
     public String toSerializable(LogEvent event) {
         StringBuilder line = getStringBuilder();
-        appendHead(line, event, level(event.getLevel(), event.getMarker()));
+        appendHead(line, timeOf(event), level(event));
+        return appendText(line, event).toString();
+    }
+
+    /** The line of an event without process ID, time and level. It ends with a line break. */
+    static String text(LogEvent event) {
+        return appendText(new StringBuilder(), event).toString();
+    }
+
+    private static StringBuilder appendText(StringBuilder line, LogEvent event) {
         String text = event.getMessage().getFormattedMessage();
         if (isStreaming(event.getLoggerName()) && !text.startsWith(STREAM)) {
             line.append(STREAM);
@@ -47,7 +55,7 @@ final class LogLine extends AbstractStringLayout {
             Throwables.toStringList(thrown)
                     .forEach(traced -> line.append(traced).append('\n'));
         }
-        return line.toString();
+        return line;
     }
 
     /** Clients choose some of the names in a text. A line break in a name could forge a log line. */
@@ -62,23 +70,31 @@ final class LogLine extends AbstractStringLayout {
 
     /** Formats a text with the time and level of an event. */
     String line(LogEvent event, String text) {
-        StringBuilder line = new StringBuilder();
-        appendHead(line, event, "INF");
-        return line.append(text).append('\n').toString();
+        return line("INF", timeOf(event), text + '\n');
     }
 
-    private void appendHead(StringBuilder line, LogEvent event, String level) {
+    /** @param text ends with a line break */
+    String line(String level, Instant instant, String text) {
+        StringBuilder line = new StringBuilder();
+        appendHead(line, instant, level);
+        return line.append(text).toString();
+    }
+
+    private static Instant timeOf(LogEvent event) {
+        return Instant.ofEpochSecond(
+                event.getInstant().getEpochSecond(), event.getInstant().getNanoOfSecond());
+    }
+
+    private void appendHead(StringBuilder line, Instant instant, String level) {
         line.append(pid);
-        appendTime(line, event);
+        appendTime(line, instant);
         line.append('[').append(level).append("] ");
     }
 
-    private void appendTime(StringBuilder line, LogEvent event) {
+    private void appendTime(StringBuilder line, Instant instant) {
         if (time == LogTime.NONE) {
             return;
         }
-        Instant instant = Instant.ofEpochSecond(
-                event.getInstant().getEpochSecond(), event.getInstant().getNanoOfSecond());
         ZoneId zone = time == LogTime.UTC ? ZoneOffset.UTC : ZoneId.systemDefault();
         LocalDateTime local = LocalDateTime.ofInstant(instant, zone);
         line.append(local.getYear()).append('/');
@@ -95,11 +111,13 @@ final class LogLine extends AbstractStringLayout {
         return line.append("0".repeat(digits - text.length())).append(text);
     }
 
-    private static String level(Level level, Marker marker) {
+    /** The level in three letters, such as {@code WRN}. */
+    static String level(LogEvent event) {
+        Marker marker = event.getMarker();
         if (marker != null && marker.getName().equals(FATAL)) {
             return "FTL";
         }
-        return switch (level.getStandardLevel()) {
+        return switch (event.getLevel().getStandardLevel()) {
             case FATAL -> "FTL";
             case ERROR -> "ERR";
             case WARN -> "WRN";

@@ -92,6 +92,14 @@ public final class LogSetup {
         }
     }
 
+    /** Waits briefly for lines that are still queued. To be called before the process ends. */
+    public static void flush() {
+        Appender appender = LoggerContext.getContext(false).getConfiguration().getAppender("log");
+        if (appender instanceof SyslogLog syslog) {
+            syslog.flush();
+        }
+    }
+
     /**
      * Silences the Raft library while this node stops. Other nodes still call the closing replica, and the library logs each call as an
      * error. Has no effect if the log of the library was turned on.

@@ -12,10 +12,14 @@ import org.apache.logging.log4j.core.config.Property;
 final class TerminalLog extends AbstractAppender {
     private final PrintStream out;
 
-    @SuppressWarnings("SystemOut") // a node without a log file logs to standard error
     TerminalLog(LogLine layout) {
         super("log", null, layout, true, Property.EMPTY_ARRAY);
-        this.out = System.err;
+        this.out = stream();
+    }
+
+    @SuppressWarnings("SystemOut") // a node without a log file logs to standard error
+    static PrintStream stream() {
+        return System.err;
     }
 
     @Override

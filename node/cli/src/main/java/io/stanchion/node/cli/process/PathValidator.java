@@ -5,6 +5,7 @@ import io.stanchion.gateway.external.ExternalNatsConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.cli.logging.LogSetup;
+import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.storage.DataDirectory;
@@ -12,6 +13,7 @@ import io.stanchion.node.storage.DataDirectoryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the directories and files that a configuration names, for {@code -t}. It changes nothing, and a running node is not disturbed. */
 public final class PathValidator {
@@ -30,6 +32,7 @@ public final class PathValidator {
                 () -> checkData(config),
                 () -> checkTls(config.gateway().tls(), "tls"),
                 () -> checkTls(config.gateway().webSocket().tls(), "websocket.tls"),
+                () -> checkAccountServer(config.accounts().resolver().server()),
                 () -> checkExternal(config.streaming().external()),
                 () -> config.cluster().security().identity())) {
             try {
@@ -60,6 +63,12 @@ public final class PathValidator {
     private static void checkTls(TlsSettings tls, String block) throws IOException {
         if (tls.isOn()) {
             ServerTls.load(tls, block);
+        }
+    }
+
+    private static void checkAccountServer(@Nullable AccountServerConfig server) throws IOException {
+        if (server != null && server.isSecure()) {
+            server.tls().newContext();
         }
     }
 

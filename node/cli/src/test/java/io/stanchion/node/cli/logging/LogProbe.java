@@ -13,7 +13,14 @@ final class LogProbe {
     /** Its arguments: how to show the time, and the file, empty for the terminal. */
     public static void main(String[] arguments) throws IOException {
         LogSetup.apply(new LogConfig(
-                false, false, true, false, false, LogTime.valueOf(arguments[0]), new LogFile(arguments[1], 0, 0)));
+                false,
+                false,
+                true,
+                false,
+                false,
+                LogTime.valueOf(arguments[0]),
+                new LogFile(arguments[1], 0, 0),
+                null));
         LoggerFactory.getLogger("io.stanchion.gateway.net.Probe").info("client {} connected", "7\n8");
         LoggerFactory.getLogger("io.stanchion.gateway.net.Probe").debug("not wanted");
         LoggerFactory.getLogger("io.stanchion.raftsm.Probe").debug("applied größe");

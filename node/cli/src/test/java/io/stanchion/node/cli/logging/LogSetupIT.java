@@ -119,7 +119,7 @@ class LogSetupIT {
     }
 
     private static LogConfig toFile(String file) {
-        return new LogConfig(false, false, false, false, false, LogTime.LOCAL, new LogFile(file, 0, 0));
+        return new LogConfig(false, false, false, false, false, LogTime.LOCAL, new LogFile(file, 0, 0), null);
     }
 
     private Ended run(Class<?> main, String... arguments) throws IOException, InterruptedException {

@@ -25,8 +25,6 @@ public final class UnsupportedSettings {
     private static final String NO_JETSTREAM =
             "JetStream is not supported; remove it, or run a nats-server beside this one";
     private static final String NO_SQL = "SQL stores are not supported; remove it, and use store: file with a dir";
-    private static final String NO_SYSLOG =
-            "syslog is not supported; remove it, and let journald or a log collector read standard error or log_file";
 
     private static final List<UnsupportedSetting<?>> ALL = new ArrayList<>();
 
@@ -87,9 +85,6 @@ public final class UnsupportedSettings {
                 ValueTypes.ANYTHING,
                 "no effect here: profile the JVM instead, for example with jcmd PID JFR.start",
                 "profile");
-        refuse(Section.TOP, "syslog", ValueTypes.BOOL, on(NO_SYSLOG), "s", "syslog");
-        refuse(Section.TOP, "remote_syslog", ValueTypes.TEXT, whenSet(NO_SYSLOG), "r", "remote_syslog");
-        refuse(Section.TOP, "http_base_path", ValueTypes.TEXT, whenSet("pages have no common prefix here; remove it"));
         refuse(Section.TOP, "no_header_support", ValueTypes.BOOL, on("headers cannot be turned off; remove it"));
         refuse(
                 Section.TOP,
@@ -109,11 +104,6 @@ public final class UnsupportedSettings {
                 "trusted_keys trusted",
                 ValueTypes.ANYTHING,
                 asked("this server needs the JWT of an operator, not only its key; remove it, and write operator"));
-        refuse(
-                Section.TOP,
-                "resolver_tls",
-                ValueTypes.ANYTHING,
-                asked("accounts are not fetched from a URL here; remove it", "timeout"));
         refuse(
                 Section.TOP,
                 "default_sentinel proxies",
@@ -165,12 +155,6 @@ public final class UnsupportedSettings {
     private static void streaming() {
         ALL.add(new UnsupportedSetting<>(ServerModes.FT_GROUP, false, always("")));
         ALL.add(new UnsupportedSetting<>(ServerModes.PARTITIONING, false, always("")));
-        warn(
-                Section.STREAMING,
-                "syslog_name",
-                ValueTypes.TEXT,
-                "no effect here: this names the source of events on Windows; logs go to standard error or log_file",
-                "syslog_name");
         warnFlag(
                 "io_sleep_time",
                 ValueTypes.NUMBER,

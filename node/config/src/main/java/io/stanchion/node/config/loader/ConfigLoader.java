@@ -16,6 +16,7 @@ import io.stanchion.node.config.settings.ServerModes;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
+import io.stanchion.node.config.settings.SyslogSettings;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigParser;
 import io.stanchion.node.config.syntax.SourceLocation;
@@ -178,6 +179,7 @@ public final class ConfigLoader {
             values.check(() -> encryption.resolve(errors));
             values.check(() -> LoginSettings.adoptFlags(values, errors));
             values.check(() -> OperatorSettings.settle(values));
+            values.check(() -> SyslogSettings.settle(values, program));
             ServerModes serverModes = new ServerModes(values, errors, program);
             serverModes.addDefaults();
             serverModes.check();

@@ -13,6 +13,7 @@ import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
 import io.stanchion.node.config.settings.StoreLimitSettings;
+import io.stanchion.node.config.settings.SyslogSettings;
 import io.stanchion.node.config.settings.WebSocketSettings;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.GoDuration;
@@ -45,6 +46,7 @@ final class ConfigValidator {
         values.check(() -> ExternalSettings.checkCertificate(values, errors));
         values.check(() -> AccountSettings.check(values, errors));
         values.check(() -> OperatorSettings.check(values, errors));
+        values.check(() -> SyslogSettings.check(values, errors));
         values.check(() -> LoginSettings.check(values, errors));
         values.check(() -> ServerTlsSettings.check(values, errors));
         values.check(() -> WebSocketSettings.check(values, errors));

@@ -36,6 +36,7 @@ import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
 import io.stanchion.node.config.settings.StoreLimitSettings;
+import io.stanchion.node.config.settings.SyslogSettings;
 import io.stanchion.node.config.settings.WebSocketSettings;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.HostPort;
@@ -123,6 +124,7 @@ final class NodeConfigBuilder {
                 host,
                 values.get(secure ? Settings.HTTPS_PORT : Settings.HTTP_PORT),
                 secure,
+                values.get(Settings.HTTP_BASE_PATH),
                 values.get(Settings.METRICS_MAX));
     }
 
@@ -138,7 +140,8 @@ final class NodeConfigBuilder {
                 new LogFile(
                         values.get(Settings.LOG_FILE),
                         values.get(Settings.LOG_SIZE_LIMIT),
-                        values.get(Settings.LOG_FILES_MAX)));
+                        values.get(Settings.LOG_FILES_MAX)),
+                SyslogSettings.build(values));
     }
 
     private Store store() {

@@ -1,5 +1,6 @@
 package io.stanchion.node.config.security;
 
+import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.config.ResolverConfig.Deletion;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -13,11 +14,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the setting {@code resolver} of nats-server. */
 public final class ResolverType implements ValueType<ResolverConfig> {
     private static final String FULL = "FULL";
+    private static final Pattern URL = Pattern.compile("(?i)URL\\(\\s*\"?([^\\s\"]*)\"?\\s*\\)");
 
     @Override
     public ResolverConfig read(ConfigValue value) throws InvalidValueException {
@@ -52,7 +57,8 @@ public final class ResolverType implements ValueType<ResolverConfig> {
                 directory == null ? "" : directory,
                 mayDelete ? (removes ? Deletion.REMOVES : Deletion.RENAMES) : Deletion.REFUSED,
                 limit == null || limit <= 0 ? Long.MAX_VALUE : limit,
-                interval == null ? ResolverConfig.COMPARE_INTERVAL : interval);
+                interval == null ? ResolverConfig.COMPARE_INTERVAL : interval,
+                null);
     }
 
     private static String upperCase(@Nullable String text) {
@@ -65,15 +71,22 @@ public final class ResolverType implements ValueType<ResolverConfig> {
 
     @Override
     public ResolverConfig parse(String text) throws InvalidValueException {
-        if (!isMemory(upperCase(text.strip()))) {
-            throw new InvalidValueException("must be " + expected());
+        if (isMemory(upperCase(text.strip()))) {
+            return ResolverConfig.MEMORY;
         }
-        return ResolverConfig.MEMORY;
+        Matcher url = URL.matcher(text.strip());
+        Optional<AccountServerConfig> server =
+                url.matches() ? AccountServerConfig.parse(url.group(1)) : Optional.empty();
+        return ResolverConfig.of(server.orElseThrow(() -> new InvalidValueException("must be " + expected())));
     }
 
     @Override
     public String show(ResolverConfig value) {
-        if (!value.hasDirectory()) {
+        AccountServerConfig server = value.server();
+        if (server != null) {
+            String login = server.login().isEmpty() ? "" : server.login() + "@";
+            return ValueTypes.TEXT.show("URL(" + server.url().toString().replaceFirst("://", "://" + login) + ")");
+        } else if (!value.hasDirectory()) {
             return "MEMORY";
         }
         String deletion = switch (value.deletion()) {
@@ -87,6 +100,6 @@ public final class ResolverType implements ValueType<ResolverConfig> {
 
     @Override
     public String expected() {
-        return "MEMORY, or { type: full, dir: \"jwt\" }. Accounts cannot be fetched from a URL";
+        return "MEMORY, { type: full, dir: \"jwt\" }, or URL(http://HOST:9090/jwt/v1/accounts/)";
     }
 }

@@ -5,7 +5,6 @@ import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.config.ReloadScope;
-import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.config.security.AccountsType;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.ConfiguredAccounts;
@@ -156,13 +155,12 @@ public final class AccountSettings {
     public static AccountsConfig build(SettingValues values) {
         Map<String, AccountRules> rules = new TreeMap<>();
         values.get(ACCOUNTS).accounts().forEach(account -> rules.put(account.name(), account.rules()));
-        ResolverConfig resolver = OperatorSettings.areOn(values) ? values.find(OperatorSettings.RESOLVER) : null;
         return new AccountsConfig(
                 Map.copyOf(rules),
                 values.get(SYSTEM),
                 streaming(values),
                 Set.copyOf(values.get(MORE_STREAMING)),
-                resolver == null ? ResolverConfig.MEMORY : resolver);
+                OperatorSettings.resolver(values));
     }
 
     /**

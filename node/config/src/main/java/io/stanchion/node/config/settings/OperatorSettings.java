@@ -13,11 +13,14 @@ import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.gateway.security.jwt.UserJwt;
+import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.OperatorsType;
 import io.stanchion.node.config.security.PreloadType;
+import io.stanchion.node.config.security.ResolverTlsType;
 import io.stanchion.node.config.security.ResolverType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
@@ -48,6 +51,8 @@ public final class OperatorSettings {
             new ResolverType(),
             null,
             "where the JWTs of accounts are");
+    static final Setting<ClientTlsFiles> RESOLVER_TLS =
+            Setting.of(Section.TOP, "resolver_tls", new ResolverTlsType(), null, "TLS to the account server");
     static final Setting<List<AccountJwt>> PRELOAD = Setting.of(
             Section.TOP,
             ReloadScope.CLIENTS,
@@ -63,7 +68,7 @@ public final class OperatorSettings {
             List.of(),
             "the only accounts that may connect; all if not given");
 
-    static final List<Setting<?>> ALL = List.of(OPERATORS, RESOLVER, PRELOAD, PINNED);
+    static final List<Setting<?>> ALL = List.of(OPERATORS, RESOLVER, RESOLVER_TLS, PRELOAD, PINNED);
 
     private OperatorSettings() {}
 
@@ -71,12 +76,27 @@ public final class OperatorSettings {
         return !values.get(OPERATORS).isEmpty();
     }
 
-    /** With a single operator, its JWT names the system account, unless the configuration does. */
+    /** With a single operator, its JWT names the system account and the account server, unless the configuration does. */
     public static void settle(SettingValues values) {
         List<OperatorJwt> operators = values.get(OPERATORS);
         if (operators.size() == 1 && !operators.get(0).systemAccount().isEmpty() && !namesSystemAccount(values)) {
             values.put(AccountSettings.SYSTEM, operators.get(0).systemAccount(), values.locationOf(OPERATORS));
         }
+        if (operators.size() == 1 && !values.isSet(RESOLVER)) {
+            AccountServerConfig.parse(operators.get(0).accountServer().replaceFirst("/*$", "/accounts/"))
+                    .ifPresent(server -> values.put(RESOLVER, ResolverConfig.of(server), values.locationOf(OPERATORS)));
+        }
+    }
+
+    /** {@link ResolverConfig#MEMORY} without an operator. */
+    static ResolverConfig resolver(SettingValues values) {
+        ResolverConfig resolver = areOn(values) ? values.find(RESOLVER) : null;
+        if (resolver == null) {
+            return ResolverConfig.MEMORY;
+        }
+        AccountServerConfig server = resolver.server();
+        ClientTlsFiles tls = values.find(RESOLVER_TLS);
+        return server == null || tls == null ? resolver : ResolverConfig.of(server.with(tls));
     }
 
     /** The default name does not refer to an account in operator mode. */
@@ -86,7 +106,7 @@ public final class OperatorSettings {
 
     public static void check(SettingValues values, ConfigErrors errors) {
         if (!areOn(values)) {
-            for (Setting<?> setting : List.of(RESOLVER, PRELOAD, PINNED)) {
+            for (Setting<?> setting : List.of(RESOLVER, RESOLVER_TLS, PRELOAD, PINNED)) {
                 if (values.isSet(setting)) {
                     errors.warn(values.locationOf(setting), setting.name() + ": no effect here: there is no operator");
                 }
@@ -97,15 +117,30 @@ public final class OperatorSettings {
             errors.add(
                     values.locationOf(OPERATORS),
                     OPERATORS.name(),
-                    "needs an account resolver; add resolver: MEMORY with the accounts in resolver_preload, or resolver {"
-                            + " type: full, dir: \"jwt\" }");
+                    "needs an account resolver; add resolver: MEMORY with the accounts in resolver_preload, resolver {"
+                            + " type: full, dir: \"jwt\" }, or resolver: URL(...) with the address of an account server");
         }
+        checkAccountServer(values, errors);
         checkConflicts(values, errors);
         checkSystemAccount(values, errors);
         values.get(OPERATORS).forEach(operator -> checkVersion(operator, values, errors));
         checkPreload(values, errors);
         checkKeys(PINNED, values.get(PINNED), values, errors);
         checkStreaming(values, errors);
+    }
+
+    private static void checkAccountServer(SettingValues values, ConfigErrors errors) {
+        AccountServerConfig server = resolver(values).server();
+        if (server == null || !server.isSecure()) {
+            if (values.isSet(RESOLVER_TLS)) {
+                errors.warn(
+                        values.locationOf(RESOLVER_TLS), "resolver_tls: no effect here: the resolver is no https URL");
+            }
+        } else if (server.tls().skipsVerification()) {
+            errors.warn(
+                    values.locationOf(RESOLVER_TLS),
+                    "resolver_tls.insecure: the certificate of the account server is not verified");
+        }
     }
 
     private static void checkStreaming(SettingValues values, ConfigErrors errors) {

@@ -7,6 +7,7 @@ import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
+import io.stanchion.node.config.type.BasePathType;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
@@ -96,6 +97,8 @@ public final class Settings {
             top("https", ValueTypes.HOST_PORT, null, "address and port for monitoring over TLS");
     public static final Setting<Integer> HTTPS_PORT =
             top("https_port", ValueTypes.PORT, 0, "port for monitoring over TLS, off if not given", "ms", "https_port");
+    public static final Setting<String> HTTP_BASE_PATH =
+            top("http_base_path", new BasePathType(), "", "prefix of all paths of the monitoring port");
     public static final Setting<Integer> METRICS_MAX = top(
             "metrics_max",
             ValueTypes.count(0, ANY),
@@ -180,6 +183,7 @@ public final class Settings {
             "of this, before the first client is parted with");
 
     static {
+        TABLE.addAll(SyslogSettings.ALL);
         TABLE.add(AdminSettings.HTTP_ADMINS);
         TABLE.addAll(AccountSettings.ALL);
         TABLE.addAll(OperatorSettings.ALL);

@@ -52,7 +52,9 @@ class UnsupportedSettingsTest {
             log_size_limit max_traced_msg_len | 100    | effective
             T logtime logtime_utc D debug V trace VV DV DVV | true | effective
             cluster_raft_logging           | true      | effective
-            syslog_name                    | x         | warned
+            syslog_name                    | x         | effective
+            s syslog                       | true      | effective
+            r remote_syslog                | udp://a:1 | effective
             io_sleep_time                  | 5         | warned
             cluster_bootstrap cluster_proceed_on_restore_failure | true | warned
             cluster_log_path               | x         | warned
@@ -77,8 +79,7 @@ class UnsupportedSettingsTest {
             st store                       | tape      | unsupported store type: TAPE
             ft_group                       | g         | run three nodes
             sql_source                     | x         | use store: file
-            s syslog                       | true      | journald
-            r remote_syslog                | x         | journald
+            r remote_syslog                | x         | must be a URL
             ms https_port                  | 8444      | needs the certificate
             tls tlsverify                  | true      | add -tlscert and -tlskey
             tlscert tlskey                 | x         | must be set together
@@ -123,7 +124,7 @@ class UnsupportedSettingsTest {
             streaming { sql { %s: 5 } } | max_open_conns max_conns bulk_insert_limit | warned
             streaming { sql { %s: true } } | no_caching | warned
             streaming { sql { %s: "root@/x" } } | source | use store: file
-            streaming { %s: x } | syslog_name | warned
+            streaming { %s: x } | syslog_name | effective
             streaming { %s: g } | ft_group ft_group_name | run three nodes
             streaming { %s: true } | partitioning | channels are not partitioned
             streaming { %s: tape } | store store_type | unknown store type: tape

@@ -3,6 +3,7 @@ package io.stanchion.node.config.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.ConfigFile;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ResolverConfig;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The settings of operator mode, and the settings that conflict with them. */
 class OperatorSettingsTest {
@@ -80,6 +82,44 @@ class OperatorSettingsTest {
                 .contains("another account than in the JWT of the operator");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"URL(http://a_b:9090/jwt)", "url(\"http://a_b:9090/jwt/\")", "\"URL( http://a_b:9090/jwt )\""})
+    void shouldReadTheUrlOfAnAccountServer(String value) throws Exception {
+        assertThat(file.load(whole + "resolver: " + value)
+                        .accounts()
+                        .resolver()
+                        .server()
+                        .url())
+                .hasToString("http://a_b:9090/jwt/");
+    }
+
+    @Test
+    void shouldUseTheAccountServerOfTheOperatorUnlessThereIsAResolver() throws Exception {
+        String text = "operator: " + operator.operatorJwt(",\"account_server_url\":\"https://a/jwt/v1\"")
+                + "\nresolver_tls { ca_file: ca.pem, timeout: 2 }\n";
+
+        AccountServerConfig server = file.load(text).accounts().resolver().server();
+
+        assertThat(server.url()).hasToString("https://a/jwt/v1/accounts/");
+        assertThat(server.tls().authority().file()).isEqualTo("ca.pem");
+        assertThat(file.load(text + "resolver: MEMORY").accounts().resolver()).isEqualTo(ResolverConfig.MEMORY);
+        assertThat(file.problems("operator: " + operator.operatorJwt(",\"account_server_url\":\"nats://a\"")))
+                .singleElement()
+                .asString()
+                .contains("needs an account resolver");
+    }
+
+    @Test
+    void shouldNotShowThePasswordOfAnAccountServer() throws Exception {
+        NodeConfig config = file.load(whole + "resolver: URL(http://ann:se%40cret@a/jwt/)");
+
+        assertThat(config.accounts().resolver().server().login().value()).isEqualTo("ann:se@cret");
+        assertThat(config.report() + " " + config.accounts().resolver())
+                .contains("URL(http://********@a/jwt/)")
+                .doesNotContain("40cret", "se@cret");
+    }
+
     /** As nats-streaming-server, which logs in to its own NATS server with these credentials. */
     @Test
     void shouldServeStreamingInTheAccountOfTheCredentials() throws Exception {
@@ -101,7 +141,9 @@ class OperatorSettingsTest {
             system_account: OPS | is not the public key of an account
             streaming { account: "$G", more_accounts: ABD } | is not the public key of an account
             resolver_pinned_accounts: [A, B] | is not the public key of an account
-            resolver: URL(http://localhost:9090/jwt/v1/accounts/) | must be MEMORY
+            resolver: URL(ftp://localhost/accounts/) | must be MEMORY
+            resolver: URL() | must be MEMORY
+            resolver_tls { cert_file: a.pem } | must be set together
             resolver { type: cache, dir: jwt } | type: must be full or memory
             resolver { type: full } | dir: is missing
             resolver { type: full, dir: jwt } | needs a system account

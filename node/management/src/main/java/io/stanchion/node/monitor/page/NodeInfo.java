@@ -35,10 +35,11 @@ public record NodeInfo(
      * Where the pages of monitoring are.
      *
      * @param secure whether they are served over TLS, with the certificate of the node
+     * @param basePath the prefix of all paths, such as {@code /nats}; empty for none
      */
-    public record Monitor(Address address, boolean secure) {
+    public record Monitor(Address address, boolean secure, String basePath) {
         public Monitor at(int boundPort) {
-            return new Monitor(new Address(address.host(), boundPort), secure);
+            return new Monitor(new Address(address.host(), boundPort), secure, basePath);
         }
 
         public String scheme() {

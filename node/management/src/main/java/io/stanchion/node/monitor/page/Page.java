@@ -50,6 +50,10 @@ public record Page(int status, String contentType, String body, Map<String, Stri
         return new Page(status, contentType + "; charset=utf-8", body);
     }
 
+    public static Page notFound() {
+        return text(NOT_FOUND, "text/plain", "404 page not found\n");
+    }
+
     /** This page without the CORS header, so that other origins cannot read it. */
     public Page forSameOrigin() {
         return headers.equals(OPEN) ? with(SAME_ORIGIN) : this;

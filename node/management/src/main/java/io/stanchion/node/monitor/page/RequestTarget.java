@@ -5,6 +5,8 @@ import io.stanchion.node.monitor.page.Query.BadQueryException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the first line of an HTTP request asks for. The parser is as lenient as Go's HTTP server, because the tools of NATS rely
@@ -15,6 +17,9 @@ import java.util.Deque;
 public record RequestTarget(String path, Query query) {
     /** A parameter of two bytes takes more than a hundred while its request waits. No page has more than twenty. */
     private static final int PARAMETERS_MAX = 100;
+
+    private static final Pattern STREAMING_PAGE =
+            Pattern.compile("/streaming(/(serverz|storez|clientsz|channelsz|isFTActive)?)?");
 
     /**
      * @param text as Netty's decoder has it: one character for each byte
@@ -29,6 +34,21 @@ public record RequestTarget(String path, Query query) {
             throw new BadQueryException("400 Bad Request: the query has more than " + PARAMETERS_MAX + " parameters");
         }
         return new RequestTarget(clean(decode(pathOf(path))), new Query(query));
+    }
+
+    /**
+     * This target without the base path; null if it is outside. nats-streaming-server does not apply the base path to its own pages, so
+     * these are also found without it.
+     *
+     * @param basePath such as {@code /nats}; empty for none
+     */
+    public @Nullable RequestTarget tryBelow(String basePath) {
+        if (STREAMING_PAGE.matcher(path).matches()) {
+            return this;
+        } else if (path.equals(basePath)) {
+            return new RequestTarget("/", query);
+        }
+        return path.startsWith(basePath + "/") ? new RequestTarget(path.substring(basePath.length()), query) : null;
     }
 
     /** Whether the page can become large, because it lists subscriptions or has no usual limit. */

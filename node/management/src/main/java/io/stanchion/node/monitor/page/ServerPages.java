@@ -152,7 +152,7 @@ public final class ServerPages {
                 limits.pingsOutMax(),
                 monitor.address().host(),
                 monitor.secure() ? 0 : monitor.address().port(),
-                "",
+                monitor.basePath(),
                 monitor.secure() ? monitor.address().port() : 0,
                 node.authenticator().timeoutMillis() / 1000.0,
                 limits.controlLineMaxBytes(),

@@ -26,7 +26,8 @@ final class SourceMonitor {
     private static final int READ_MILLIS = 20_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final String url;
+    private final String root;
+    private volatile String url;
     private final @Nullable SSLContext tls;
 
     /**
@@ -43,10 +44,14 @@ final class SourceMonitor {
     /** @param tls null unless the URL begins with https */
     SourceMonitor(URI url, @Nullable SSLContext tls) {
         this.url = url.toString().replaceFirst("(/streaming)?/?$", "");
+        this.root = url.getScheme() + "://" + url.getRawAuthority();
         this.tls = tls;
     }
 
     Status status() throws SourceException {
+        if (!url.equals(root) && tryRead("serverz") == null) {
+            url = root; // nats-streaming-server does not apply its http_base_path to these pages
+        }
         JsonNode page = read("serverz");
         String state = page.path("state").asText();
         return new Status(

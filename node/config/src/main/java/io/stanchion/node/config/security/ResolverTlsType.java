@@ -1,0 +1,59 @@
+package io.stanchion.node.config.security;
+
+import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.node.config.AccountServerConfig;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.ValueTypes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Reads the block {@code resolver_tls} of nats-server. */
+public final class ResolverTlsType implements ValueType<ClientTlsFiles> {
+    @Override
+    public ClientTlsFiles read(ConfigValue value) throws InvalidValueException {
+        List<Fault> faults = new ArrayList<>();
+        BlockReader block = new BlockReader(value, faults);
+        String certificate = Objects.requireNonNullElse(block.takeText("cert_file"), "");
+        String key = Objects.requireNonNullElse(block.takeText("key_file"), "");
+        String authority = Objects.requireNonNullElse(block.takeText("ca_file"), "");
+        boolean isInsecure = Boolean.TRUE.equals(block.take("insecure", ValueTypes.BOOL));
+        block.take("timeout verify"); // they concern only the server side of TLS, in nats-server too
+        block.finish();
+        if (certificate.isEmpty() != key.isEmpty()) {
+            block.fault("cert_file and key_file must be set together");
+        }
+        if (!faults.isEmpty()) {
+            throw new InvalidValueException(faults);
+        }
+        return AccountServerConfig.tls(certificate, key, authority, isInsecure);
+    }
+
+    @Override
+    public ClientTlsFiles parse(String text) throws InvalidValueException {
+        throw invalidValue(text);
+    }
+
+    @Override
+    public String show(ClientTlsFiles value) {
+        List<String> parts = new ArrayList<>();
+        if (!value.certificate().file().isEmpty()) {
+            parts.add("cert_file: " + ValueTypes.TEXT.show(value.certificate().file()));
+            parts.add("key_file: " + ValueTypes.TEXT.show(value.key().file()));
+        }
+        if (!value.authority().file().isEmpty()) {
+            parts.add("ca_file: " + ValueTypes.TEXT.show(value.authority().file()));
+        }
+        parts.add("insecure: " + value.skipsVerification());
+        return "{ " + String.join(", ", parts) + " }";
+    }
+
+    @Override
+    public String expected() {
+        return "a block in { }";
+    }
+}

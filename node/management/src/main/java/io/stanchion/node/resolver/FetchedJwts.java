@@ -1,0 +1,233 @@
+package io.stanchion.node.resolver;
+
+import io.stanchion.gateway.security.JwtException;
+import io.stanchion.gateway.security.jwt.AccountJwt;
+import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.node.config.io.IoErrors;
+import io.stanchion.node.storage.DurableFile;
+import io.stanchion.node.storage.PrivateDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The JWTs that have come from an account server. Each has a copy in a file, so that a node can start and serve its clients while the
+ * account server is down. The files are only a cache: a JWT is in force even if it cannot be written. Thread-safe; calls block.
+ */
+final class FetchedJwts implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(FetchedJwts.class);
+
+    /** Parsed claims can take twenty times as much heap as their text. */
+    private static final int HEAP_BYTES_PER_TOKEN_BYTE = 128;
+
+    private final Path directory;
+    private final long tokenBytesMax;
+    private final Lock lock = new ReentrantLock();
+
+    // Guarded by the lock
+    private final Map<String, AccountJwt> fetched = new HashMap<>();
+
+    /** The accounts that are known only from their files. */
+    private final Set<String> unconfirmed = new HashSet<>();
+
+    private long tokenBytes;
+    private boolean isClosed;
+
+    /** Changed under the lock. */
+    private volatile JwtAuthenticator jwtAuthenticator;
+
+    FetchedJwts(Path directory, JwtAuthenticator jwtAuthenticator, long tokenBytesMax) {
+        this.directory = directory;
+        this.jwtAuthenticator = jwtAuthenticator;
+        this.tokenBytesMax = tokenBytesMax;
+    }
+
+    /** Reads the directory, creating it if necessary. */
+    static FetchedJwts open(Path directory, JwtAuthenticator jwtAuthenticator) throws IOException {
+        FetchedJwts opened = new FetchedJwts(
+                directory, jwtAuthenticator, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_TOKEN_BYTE);
+        try {
+            PrivateDirectory.createChild(directory);
+            JwtFile.allIn(directory).forEach(opened::load);
+        } catch (IOException e) {
+            throw new IOException("resolver: " + directory + " cannot be used: " + IoErrors.of(e), e);
+        }
+        return opened;
+    }
+
+    private void load(Path file) {
+        try {
+            AccountJwt account = read(JwtFile.read(file));
+            JwtFile.checkName(file, account);
+            boolean isPreloaded = find(account.head().subject()) != null;
+            putInForce(account);
+            if (!isPreloaded) {
+                unconfirmed.add(account.head().subject());
+            }
+        } catch (JwtException e) {
+            log.warn("the file {} is ignored: its JWT {}", file, e.getMessage());
+        }
+    }
+
+    /** Accepts an expired JWT, because it must replace an earlier one that has not expired. */
+    AccountJwt read(String token) throws JwtException {
+        AccountJwt account = jwtAuthenticator.trustedOperators().read(token);
+        if (account.head().notBefore() > Instant.now().getEpochSecond()) {
+            throw new JwtException("is not yet valid");
+        }
+        return account;
+    }
+
+    /** The JWT in force, which may also be from {@code resolver_preload}. */
+    @Nullable
+    AccountJwt find(String key) {
+        return jwtAuthenticator.accounts().find(key);
+    }
+
+    /** The public keys of all accounts with a JWT in force. */
+    List<String> keys() {
+        return jwtAuthenticator.accounts().all().stream()
+                .map(account -> account.head().subject())
+                .toList();
+    }
+
+    /** Stores a JWT, unless a later one is in force. */
+    void save(AccountJwt account) throws JwtException {
+        lock.lock();
+        try {
+            if (!isClosed) {
+                putInForce(account);
+                unconfirmed.remove(account.head().subject());
+                write(account);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Stores a JWT that may have been overtaken by a notification. Issue times are in seconds, so they cannot order two quick changes.
+     *
+     * @param expected the JWT that was in force when this one was requested; null for none
+     * @return whether the JWT in force has changed
+     */
+    boolean saveUnlessOvertaken(AccountJwt account, @Nullable AccountJwt expected) throws JwtException {
+        lock.lock();
+        try {
+            AccountJwt present = find(account.head().subject());
+            if (present != null
+                    && !isSame(present, expected)
+                    && present.head().issuedAt() >= account.head().issuedAt()) {
+                return false;
+            }
+            save(account);
+            return !isSame(account, present);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static boolean isSame(AccountJwt one, @Nullable AccountJwt other) {
+        return other != null && one.token().equals(other.token());
+    }
+
+    private void putInForce(AccountJwt account) throws JwtException {
+        String key = account.head().subject();
+        AccountJwt present = find(key);
+        if (present == null && tokenBytes + account.token().length() > tokenBytesMax) {
+            throw new JwtException("does not fit into the memory for accounts; raise STANCHION_HEAP");
+        } else if (present != null && present.head().issuedAt() > account.head().issuedAt()) {
+            throw new JwtException("was issued before the one that is in use");
+        }
+        tokenBytes += account.token().length() - sizeOf(fetched.put(key, account));
+        if (!isSame(account, present)) { // each change rechecks the clients of the account
+            JwtDirectory.adopt(account, jwtAuthenticator);
+        }
+    }
+
+    private static int sizeOf(@Nullable AccountJwt account) {
+        return account == null ? 0 : account.token().length();
+    }
+
+    private void write(AccountJwt account) {
+        Path file = JwtFile.of(directory, account.head().subject());
+        try {
+            if (!JwtFile.holds(file, account.token())) {
+                DurableFile.replace(file, account.token());
+            }
+        } catch (IOException e) {
+            log.warn("the JWT is in force, but cannot be written to {}: {}", file, IoErrors.ofWriting(e));
+        }
+    }
+
+    /**
+     * The account server does not know this account. As with nats-server, the account stays until a restart, so that an account server
+     * that has lost its data disconnects nobody. An account that is known only from its file is removed at once.
+     */
+    void onUnknown(String key) {
+        lock.lock();
+        try {
+            if (isClosed || !fetched.containsKey(key)) {
+                return;
+            }
+            boolean isRemoved = unconfirmed.remove(key);
+            if (isRemoved) {
+                tokenBytes -= sizeOf(fetched.remove(key));
+                jwtAuthenticator.accounts().remove(key);
+            }
+            if (Files.deleteIfExists(JwtFile.of(directory, key))) {
+                log.warn(
+                        "the account server no longer has the account {}; {}",
+                        key,
+                        isRemoved ? "it was removed" : "it stays until this node restarts");
+            }
+        } catch (IOException e) {
+            log.warn("cannot delete {}: {}", JwtFile.of(directory, key), IoErrors.ofWriting(e));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Passes the JWTs to the authenticator of a reloaded configuration, unless their issuers are no longer trusted. */
+    void change(JwtAuthenticator changed) {
+        lock.lock();
+        try {
+            Set<String> issuers = changed.trustedOperators().issuers();
+            changed.accounts()
+                    .all()
+                    .forEach(account -> unconfirmed.remove(account.head().subject()));
+            fetched.values().stream()
+                    .filter(account -> issuers.contains(account.head().issuer()))
+                    .forEach(changed.accounts()::put);
+            jwtAuthenticator = changed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    JwtAuthenticator jwtAuthenticator() {
+        return jwtAuthenticator;
+    }
+
+    /** Fetches that end later change nothing, because the data directory may have another owner by then. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            isClosed = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

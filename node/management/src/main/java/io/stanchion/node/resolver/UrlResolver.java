@@ -1,0 +1,264 @@
+package io.stanchion.node.resolver;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.security.JwtException;
+import io.stanchion.gateway.security.JwtVerifier;
+import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.jwt.AccountJwt;
+import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.gateway.service.RateLimitedLog;
+import io.stanchion.node.config.AccountsConfig;
+import io.stanchion.node.task.PeriodicTask;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches the JWTs of accounts from an account server: {@code resolver: URL(...)}. An account is fetched at its first login. The account
+ * server announces changes in the system account, and all accounts are fetched again regularly, in case this node has missed one. A node
+ * passes each JWT that it has fetched to the other nodes, so that clients can fail over while the account server is down. Thread-safe.
+ */
+final class UrlResolver implements AccountResolver {
+    private static final Logger log = LoggerFactory.getLogger(UrlResolver.class);
+
+    /** Between nodes only. An account server would store a JWT that is published to the subject of notifications. */
+    private static final Subject FETCHED = Subject.of("$SYS.CLAIMS.FETCHED");
+
+    private static final Duration LOGIN_WAIT_MAX = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+    private final AccountServerClient server;
+    private final FetchedJwts jwts;
+    private final ClaimEndpoints endpoints;
+    private final ClaimUpdates updates;
+    private final FetchQueue fetches;
+    private final Duration refreshInterval;
+    private final RateLimitedLog warnings = new RateLimitedLog(log::warn);
+    private final ScheduledExecutorService refreshThread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("account-refresh", true));
+
+    /** The accounts that the configuration names, which are fetched before any login. */
+    private final List<String> configured;
+
+    // Owned by the refresh thread
+    private long nextRefreshNanos = System.nanoTime();
+    private boolean isServerDown;
+
+    /** A fetched JWT, and the JWT that was in force before the request. */
+    private record Download(AccountJwt account, @Nullable AccountJwt before) {}
+
+    /** @throws IOException naming the setting, if a TLS file cannot be used */
+    UrlResolver(AccountsConfig config, FetchedJwts jwts, Router system, ClaimReplies replies) throws IOException {
+        this.server =
+                new AccountServerClient(Objects.requireNonNull(config.resolver().server()));
+        this.jwts = jwts;
+        this.endpoints = new ClaimEndpoints(system);
+        this.updates = new ClaimUpdates(endpoints, replies, this::onNotification);
+        this.fetches = new FetchQueue(this::fetchForLogin, LOGIN_WAIT_MAX, System::nanoTime);
+        this.refreshInterval = config.resolver().compareInterval();
+        this.configured = Stream.concat(Stream.of(config.system(), config.streaming()), config.moreStreaming().stream())
+                .filter(key -> Nkey.parse(Nkey.Role.ACCOUNT, key) != null)
+                .toList();
+    }
+
+    /** Does not use the timers of the node, because a refresh blocks. */
+    @Override
+    public void start(ScheduledExecutorService timers) {
+        jwts.jwtAuthenticator().fetchFrom(fetches);
+        updates.serveEachAccount();
+        endpoints.serve(FETCHED.toString(), (subject, token, reply) -> onFetchedByPeer(token));
+        refreshThread.scheduleWithFixedDelay(
+                new PeriodicTask("refreshing accounts", this::refreshIfDue),
+                0,
+                Math.min(refreshInterval.toMillis(), RETRY_INTERVAL.toMillis()),
+                TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void change(@Nullable JwtVerifier reloaded) {
+        if (reloaded instanceof JwtAuthenticator changed) {
+            jwts.change(changed);
+            changed.fetchFrom(fetches);
+        }
+    }
+
+    /** The JWT may revoke users, so it does not wait for the accounts that it imports from. */
+    private AccountJwt onNotification(String token) throws JwtException {
+        AccountJwt account = jwts.read(token);
+        jwts.save(account);
+        missingExporters(account).forEach(key -> fetches.tryFetch(key, ""));
+        return account;
+    }
+
+    private void onFetchedByPeer(String token) {
+        try {
+            jwts.saveUnlessOvertaken(jwts.read(token), null);
+        } catch (JwtException e) {
+            log.debug("a JWT from another node {}", e.getMessage());
+        }
+    }
+
+    /** Returns the reason of a failure, or an empty text. */
+    private String fetchForLogin(String key) {
+        try {
+            return tryFetch(key) ? "" : "the account server " + server + " does not have it";
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    /**
+     * Stores the account after the accounts that it imports from, so that its imports work when its first client has logged in.
+     *
+     * @return false if the server has no such account
+     */
+    private boolean tryFetch(String key) throws IOException {
+        Download wanted = tryDownload(key);
+        if (wanted == null) {
+            return false;
+        }
+        if (wanted.before() != null) {
+            save(wanted); // it may revoke users, so it does not wait
+        }
+        fetchExporters(wanted.account());
+        if (wanted.before() == null) {
+            save(wanted);
+        }
+        return true;
+    }
+
+    /** Follows imports transitively. A failure only delays these imports until the next refresh. */
+    private void fetchExporters(AccountJwt importer) {
+        Set<String> seen = new HashSet<>(Set.of(importer.head().subject()));
+        Deque<String> missing = new ArrayDeque<>(missingExporters(importer));
+        Deque<Download> deepestFirst = new ArrayDeque<>();
+        while (!missing.isEmpty()) {
+            String key = missing.remove();
+            try {
+                Download exporter = seen.add(key) ? tryDownload(key) : null;
+                if (exporter != null) {
+                    deepestFirst.push(exporter);
+                    missing.addAll(missingExporters(exporter.account()));
+                }
+            } catch (IOException e) {
+                warnings.write("an exporting account is missing: {}", String.valueOf(e.getMessage()));
+            }
+        }
+        for (Download exporter : deepestFirst) {
+            try {
+                save(exporter);
+            } catch (IOException e) {
+                warnings.write("an exporting account is missing: {}", String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private List<String> missingExporters(AccountJwt importer) {
+        return importer.exporters().stream()
+                .filter(key -> jwts.find(key) == null)
+                .toList();
+    }
+
+    private @Nullable Download tryDownload(String key) throws IOException {
+        AccountJwt before = jwts.find(key);
+        String token = server.tryGet(key);
+        if (token == null) {
+            return null;
+        }
+        try {
+            AccountJwt account = jwts.read(token);
+            if (!account.head().subject().equals(key)) {
+                throw new JwtException("is that of another account");
+            }
+            return new Download(account, before);
+        } catch (JwtException e) {
+            throw unusable(key, e);
+        }
+    }
+
+    private void save(Download download) throws IOException {
+        String key = download.account().head().subject();
+        try {
+            if (jwts.saveUnlessOvertaken(download.account(), download.before())) {
+                log.info("the JWT of the account {} was fetched", key);
+                endpoints.publish(FETCHED, null, download.account().token());
+            }
+        } catch (JwtException e) {
+            throw unusable(key, e);
+        }
+    }
+
+    private IOException unusable(String key, JwtException reason) {
+        return new IOException("the JWT at " + server + key + " " + reason.getMessage(), reason);
+    }
+
+    /** A refresh is repeated soon if the server was down. */
+    private void refreshIfDue() {
+        if (System.nanoTime() - nextRefreshNanos < 0) {
+            return;
+        }
+        try {
+            server.renewCertificates();
+            server.probe();
+            if (isServerDown) {
+                log.info("the account server {} answers again", server);
+                isServerDown = false;
+            }
+            refresh();
+            nextRefreshNanos = System.nanoTime() + refreshInterval.toNanos();
+        } catch (IOException e) {
+            if (!isServerDown && !refreshThread.isShutdown()) {
+                log.error(
+                        "{}; only accounts that this node knows already can connect. Start the account server, or"
+                                + " correct resolver and resolver_tls",
+                        e.getMessage());
+            }
+            isServerDown = true;
+        }
+    }
+
+    /** @throws IOException if the server is down; the failure of one account does not end the refresh */
+    private void refresh() throws IOException {
+        Set<String> keys = new LinkedHashSet<>(configured);
+        keys.addAll(jwts.keys());
+        for (String key : keys) {
+            try {
+                if (!refreshThread.isShutdown() && !tryFetch(key)) {
+                    onUnknown(key);
+                }
+            } catch (IOException e) {
+                server.probe();
+                warnings.write("an account cannot be refreshed: {}", String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private void onUnknown(String key) {
+        jwts.onUnknown(key);
+        if (configured.contains(key) && jwts.find(key) == null) {
+            log.warn("the account server {} does not have the account {}; send it there with nsc push", server, key);
+        }
+    }
+
+    @Override
+    public void close() {
+        endpoints.close();
+        refreshThread.shutdown();
+        jwts.close();
+    }
+}
