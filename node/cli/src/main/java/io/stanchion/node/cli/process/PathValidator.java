@@ -5,6 +5,7 @@ import io.stanchion.gateway.external.ExternalNatsConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.cli.logging.LogSetup;
+import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.server.HeapRequirement;
@@ -14,6 +15,7 @@ import io.stanchion.node.storage.DataDirectoryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the directories and files that a configuration names, and the heap that it needs, for {@code -t}. It changes nothing, and a running node is not disturbed. */
 public final class PathValidator {
@@ -34,6 +36,7 @@ public final class PathValidator {
                 () -> checkSql(config),
                 () -> checkTls(config.gateway().tls(), "tls"),
                 () -> checkTls(config.gateway().webSocket().tls(), "websocket.tls"),
+                () -> checkAccountServer(config.accounts().resolver().server()),
                 () -> checkExternal(config.streaming().external()),
                 () -> config.cluster().security().identity())) {
             try {
@@ -70,6 +73,12 @@ public final class PathValidator {
     private static void checkTls(TlsSettings tls, String block) throws IOException {
         if (tls.isOn()) {
             ServerTls.load(tls, block);
+        }
+    }
+
+    private static void checkAccountServer(@Nullable AccountServerConfig server) throws IOException {
+        if (server != null && server.isSecure()) {
+            server.tls().newContext();
         }
     }
 
