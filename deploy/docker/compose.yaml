@@ -24,19 +24,20 @@ services:
     <<: *node
     command: -c /etc/stanchion.conf -cluster_node_id a -client_advertise 127.0.0.1:4222
     ports: ["127.0.0.1:4222:4222", "127.0.0.1:8222:8222"]
-    volumes: ["./cluster.conf:/etc/stanchion.conf:ro", "a:/data"]
+    volumes: ["./cluster.conf:/etc/stanchion.conf:ro", "data-a:/data"]
   b:
     <<: *node
     command: -c /etc/stanchion.conf -cluster_node_id b -client_advertise 127.0.0.1:4223
     ports: ["127.0.0.1:4223:4222", "127.0.0.1:8223:8222"]
-    volumes: ["./cluster.conf:/etc/stanchion.conf:ro", "b:/data"]
+    volumes: ["./cluster.conf:/etc/stanchion.conf:ro", "data-b:/data"]
   c:
     <<: *node
     command: -c /etc/stanchion.conf -cluster_node_id c -client_advertise 127.0.0.1:4224
     ports: ["127.0.0.1:4224:4222", "127.0.0.1:8224:8222"]
-    volumes: ["./cluster.conf:/etc/stanchion.conf:ro", "c:/data"]
+    volumes: ["./cluster.conf:/etc/stanchion.conf:ro", "data-c:/data"]
 
+# Docker would take a name of one letter for a drive.
 volumes:
-  a:
-  b:
-  c:
+  data-a:
+  data-b:
+  data-c:

@@ -21,6 +21,9 @@ spec:
     spec:
       backoffLimit: 2
       template:
+        metadata:
+          labels:
+            stanchion.io/admin-of: orders # for the network policy of the chart
         spec:
           restartPolicy: Never
           securityContext:

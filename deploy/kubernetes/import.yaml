@@ -4,6 +4,8 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: stanchion-import
+  labels:
+    stanchion.io/admin-of: orders # for the network policy of the chart
 spec:
   restartPolicy: Never
   containers:

@@ -30,6 +30,10 @@ spec:
         - /backup
         - --config=/etc/stanchion/config/stanchion.conf
         - --cluster_node_id=orders-0
+      envFrom:
+        - secretRef:
+            name: orders-variables # passwords that the chart has in its values
+            optional: true
       env:
         - name: CLUSTER_SECRET
           valueFrom:

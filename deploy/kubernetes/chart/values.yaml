@@ -1,16 +1,18 @@
 # The names are those of the chart "stan" for nats-streaming-server. Helm refuses values that this chart does not have.
+# These have no effect, because nothing needs them here: cluster.enabled, store.cluster.logPath, exporter.image and exporter.pullPolicy.
 
 stan:
   image: stanchion:0.1.0 # build it as docker/Dockerfile says, and push it to your registry
   pullPolicy: IfNotPresent
-  # 1, 3 or 5. A single node cannot become a cluster later, or the other way round. Before you lower the number, remove nodes from the
-  # cluster, as docs/tasks.md says.
+  # For a cluster: 1, 3 or 5. A single node cannot become a cluster later, or the other way round. Before you lower the number, remove nodes
+  # from the cluster, as docs/tasks.md says. For a fault tolerance group: the active pod and its standbys.
   replicas: 3
   upgradeAnyway: false # true for a single upgrade that is to repair nodes. Otherwise Helm refuses to upgrade while a node is not ready
   clusterID: "" # which clients have to know; the name of the release if empty
   waitForImport: false # true: serve no client until "stanchion import" has ended. It can stay true afterwards
   heap: 1g # or for example 2g
   env: [] # more environment variables of the node, as in a pod
+  securityContext: {} # of the containers, on top of a read-only root file system and no capabilities
 
   logging:
     debug: false
@@ -19,13 +21,28 @@ stan:
   # To serve the clients of an existing NATS server instead of opening a port for them.
   nats:
     url: ""
+    serviceRoleAuth: # log in with a token of the NATS operator
+      enabled: false
+      natsClusterName: ""
   tls:
     enabled: false
     secretName: "" # with ca.crt, tls.crt and tls.key
+    settings: # the block "tls" in the block "streaming". Paths below /etc/nats/certs are the keys of the secret; "" leaves a setting out
+      client_ca: /etc/nats/certs/ca.crt
+      client_cert: /etc/nats/certs/tls.crt
+      client_key: /etc/nats/certs/tls.key
   credentials: {} # secret: {name: nats-credentials, key: stanchion.creds}
 
+  # The login of the streaming service, at that NATS server or at its own. It decides the account of the streaming clients.
+  auth:
+    enabled: false
+    username: ""
+    password: ""
+    token: ""
+
 store:
-  type: file # or memory: the data ends with the pod. The nodes of a cluster then keep it in files, on a volume of the type emptyDir
+  # file, sql, or memory: the data ends with the pod. The nodes of a cluster then keep it in files, on a volume of the type emptyDir.
+  type: file
   limits: {} # the block store_limits: {max_msgs: 10000, channels: {"orders.*": {max_age: 24h}}}
   config: "" # more lines for the block "streaming" of the configuration
 
@@ -37,11 +54,66 @@ store:
     storageSize: 10Gi
     accessModes: ReadWriteOnce
     storageClass: ""
+    persistentVolumeClaim:
+      claimName: "" # an existing claim, instead of one for each pod. A fault tolerance group on files needs one with ReadWriteMany
   file:
     path: /data/stan/store
+    options: {} # the block file_options
+
+  # Fault tolerance: one active pod, and standbys on the same volume or database. With cluster.enabled: true, the pods form a cluster instead,
+  # whose leader is shown as active.
+  ft:
+    group: ""
+
+  # The release serves only the channels in limits.channels. Install a release for each partition, all with the same stan.clusterID and
+  # stan.nats.url.
+  partitioning:
+    enabled: false
+
+  # The database of the type sql. Name it in one of three ways: source, secret, or the values db*, with which PostgreSQL must offer TLS.
+  sql:
+    driver: postgres # or mysql, which needs a jar in "drivers"
+    source: "" # "host=db dbname=stan user=stan password=..."; Helm puts it into a secret
+    secret: # an existing secret with the source
+      name: ""
+      key: source
+    dbHost: ""
+    dbPort: 0 # that of the driver if 0
+    dbName: postgres
+    dbUser: postgres
+    dbPassword: ""
+    initdb: # create the tables if there are none; PostgreSQL only
+      enabled: false
+      image: postgres:17-alpine
+    keepCache: false # true: each pod keeps its copy of the database on a volume of its own, so that a new pod need not load all of it
+
+  # A copy of the data in a database, for the types file and memory. It is on if it has a source or a secret.
+  sqlMirror:
+    driver: postgres
+    source: ""
+    secret:
+      name: ""
+      key: source
+
+  # A JDBC driver other than PostgreSQL's: from an image that has "cp", or from a volume.
+  drivers:
+    image: ""
+    jar: "" # its path in that image
+    volume: {} # as in a pod: {persistentVolumeClaim: {claimName: jdbc-drivers}}
+
+  # Backups of a cluster, into a volume of their own.
+  backup:
+    enabled: false
+    schedule: "0 * * * *"
+    keep: 48
+    storageSize: 20Gi
+    s3Path: "" # s3://bucket/path: also copy them there, below the name of the release
+    credentialsSecretName: "" # with awsAccessKeyId, awsSecretKeyId and awsDefaultRegion; not needed with a role
+    image: amazon/aws-cli:2.17.0
+    resources: {}
 
   cluster:
-    enabled: true # false: a single node
+    enabled: null # false: a single node, or a fault tolerance group. Unless set, it is true without ft.group and the type sql
     # Name of a secret. Its key "secret" holds a long, random text that only the nodes know. Without a name, Helm makes this secret at the
     # first installation and keeps it. Set a name if Helm renders without access to the cluster (helm template, Argo CD): the text would
     # change each time. To change the text, delete all pods afterwards, because nodes with different texts refuse each other. Never do this
@@ -52,6 +124,7 @@ store:
 nats:
   limits: {} # maxConnections, maxSubscriptions, maxControlLine, maxPayload, maxPending, maxPings, writeDeadline, lameDuckDuration
   pingInterval: ""
+  logging: {} # debug, trace, logtime
   config: "" # more lines for the top level of the configuration
   tls: {} # secret: {name: nats-client-tls}, cert: tls.crt, key: tls.key; and ca: ca.crt if clients must present certificates
 
@@ -62,6 +135,41 @@ auth:
   secret:
     name: ""
     key: authorization.conf
+  basic: {} # instead of the secret: users, or accounts with their users, as in the configuration; and noAuthUser
+  systemAccount: ""
+
+# A service for clients outside of Kubernetes.
+loadBalancer:
+  enabled: false
+  # The host name that all clients are told, so that they can reconnect. With perPod it contains $(POD_NAME): "$(POD_NAME).nats.example.com".
+  advertise: ""
+  perPod: false # a load balancer for each pod, so that a client need not wait until a shared one has noticed a failure
+  port: 4222
+  annotations: {} # $(POD_NAME) is replaced here too, for example for ExternalDNS
+  class: ""
+  sourceRanges: [] # the only networks that may connect
+  externalTrafficPolicy: Local # keeps the addresses of clients, which limits, logs and the network policy need
+
+# TLS for clients, with a certificate that cert-manager issues and renews. The nodes use a renewed one without a restart.
+certManager:
+  enabled: false
+  issuerRef:
+    name: ""
+    kind: Issuer
+  internalNames: true # the names of the services and pods. A public authority refuses these
+  dnsNames: [] # besides those and loadBalancer.advertise
+  duration: 2160h
+  renewBefore: 840h # before the nodes warn, which they do 30 days ahead
+
+# Only nodes, backups and imports reach the ports between the nodes. The lists of sources are as "from" in a NetworkPolicy; empty is nobody.
+networkPolicy:
+  enabled: false
+  clients: # besides those of the load balancer
+    - namespaceSelector: {}
+  monitoring: # add the namespace of Prometheus
+    - podSelector: {}
+  ingress: [] # more rules, for example for WebSockets
+  egress: [] # if there are rules, the nodes reach only what these allow, each other, and the DNS. Think of NATS, database and account server
 
 # Each node has the metrics itself. No other container is needed.
 exporter:
@@ -73,6 +181,12 @@ exporter:
     annotations: {}
     interval: ""
     scrapeTimeout: ""
+    path: /metrics
+  prometheusRule: # the alerts of monitoring/alerts.yml. They cover all releases, so enable them in one only
+    enabled: false
+    namespace: ""
+    labels: {}
+    without: [] # names of alerts to leave out
 
 nameOverride: ""
 imagePullSecrets: []
@@ -108,6 +222,9 @@ readinessProbe:
     port: monitor
   periodSeconds: 5
   timeoutSeconds: 3
+clusterReadinessProbe: # replaces it, if it has a probe
+  enabled: false
+  probe: {}
 
 # Whether the process responds. Do not use /healthz here: a restart does not help a node that waits for others.
 livenessProbe:

@@ -12,12 +12,29 @@ app: {{ include "stan.name" . }}
 chart: {{ .Chart.Name }}-{{ .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
+{{/* Whether the pods are to form a Raft cluster. Unless store.cluster.enabled says so, they do if nothing else is to protect the data. */}}
+{{- define "stan.wantsCluster" -}}
+{{- if kindIs "bool" .Values.store.cluster.enabled -}}
+{{- if .Values.store.cluster.enabled }}true{{ end -}}
+{{- else if not (or .Values.store.ft.group (eq .Values.store.type "sql")) }}true{{ end -}}
+{{- end -}}
+
+{{/* Whether one pod is active and the others are standbys on the same store. */}}
+{{- define "stan.standbys" -}}
+{{- if and .Values.store.ft.group (not (include "stan.clustered" .)) }}true{{ end -}}
+{{- end -}}
+
 {{- define "stan.replicas" -}}
-{{- ternary .Values.stan.replicas 1 .Values.store.cluster.enabled -}}
+{{- if or (include "stan.wantsCluster" .) .Values.store.ft.group }}{{ .Values.stan.replicas }}{{ else }}1{{ end -}}
 {{- end -}}
 
 {{- define "stan.clustered" -}}
-{{- if gt (int (include "stan.replicas" .)) 1 }}true{{ end -}}
+{{- if and (include "stan.wantsCluster" .) (gt (int .Values.stan.replicas) 1) }}true{{ end -}}
+{{- end -}}
+
+{{/* Whether the pods connect to each other, and so need a secret. */}}
+{{- define "stan.hasPeers" -}}
+{{- or (include "stan.clustered" .) (include "stan.standbys" .) -}}
 {{- end -}}
 
 {{/*
@@ -29,9 +46,10 @@ down. If none is ready, there is nothing to lose.
 {{- $now := int (dig "spec" "replicas" 0 $present) -}}
 {{- $ready := int (dig "status" "readyReplicas" 0 $present) -}}
 {{- $wanted := int (include "stan.replicas" .) -}}
-{{- if and $now (ne (eq $now 1) (eq $wanted 1)) -}}
-{{- fail "this chart cannot turn a cluster into a single node, or a single node into a cluster" -}}
-{{- else if and (gt $now 1) (not .Values.stan.upgradeAnyway) -}}
+{{- $wasClustered := dig "metadata" "annotations" "stanchion.io/clustered" "" $present -}}
+{{- if and $now (ne $wasClustered (include "stan.clustered" .)) -}}
+{{- fail "this chart cannot turn a cluster into a single node or a fault tolerance group, or the other way round" -}}
+{{- else if and $wasClustered (gt $now 1) (not .Values.stan.upgradeAnyway) -}}
 {{- if and $ready (lt $ready (min $now $wanted | int)) -}}
 {{- fail (printf "only %d of %d nodes are ready, and an upgrade would stop another one. Wait for them. If this upgrade is to repair them, add --set stan.upgradeAnyway=true" $ready $now) -}}
 {{- else if gt $ready $wanted -}}
@@ -52,82 +70,25 @@ down. If none is ready, there is nothing to lose.
 {{- default (printf "%s-cluster" (include "stan.name" .)) .Values.store.cluster.secretName -}}
 {{- end -}}
 
-{{- define "stan.peers" -}}
-{{- range $i := until (int (include "stan.replicas" .)) }}
-      "{{ include "stan.name" $ }}-{{ $i }}={{ include "stan.name" $ }}-{{ $i }}.{{ include "stan.nodes" $ }}:6222"
-{{- end }}
+{{- define "stan.serviceAccount" -}}
+{{- .Values.serviceAccountName | default (ternary (include "stan.name" .) "" (eq (toString .Values.stan.nats.serviceRoleAuth.enabled) "true")) -}}
 {{- end -}}
 
-{{- define "stan.config" -}}
-{{- if not (hasPrefix (printf "%s/" (clean .Values.store.volume.mount)) (printf "%s/" (clean .Values.store.file.path))) -}}
-{{- fail (printf "store.file.path (%s) must be on the volume; put it below store.volume.mount (%s)" .Values.store.file.path .Values.store.volume.mount) -}}
+{{/* The address that clients are told for a pod. Kubernetes replaces $(POD_NAME) in the arguments of a container. */}}
+{{- define "stan.advertise" -}}
+{{- if .Values.loadBalancer.enabled -}}
+{{- printf "%s:%v" .Values.loadBalancer.advertise .Values.loadBalancer.port -}}
+{{- else if include "stan.standbys" . -}}
+{{- printf "%s.%s.svc:4222" (include "stan.name" .) .Release.Namespace -}}
+{{- else -}}
+{{- printf "$(POD_NAME).%s.%s.svc:4222" (include "stan.nodes" .) .Release.Namespace -}}
 {{- end -}}
-http: 8222
-debug: {{ .Values.stan.logging.debug | default false }}
-trace: {{ .Values.stan.logging.trace | default false }}
-{{- if not .Values.stan.nats.url }}
-port: 4222
-{{- with .Values.nats.pingInterval }}
-ping_interval: {{ . | quote }}
-{{- end }}
-{{- range $name, $limit := .Values.nats.limits }}
-{{ snakecase $name | replace "max_pings" "ping_max" }}: {{ toRawJson $limit }}
-{{- end }}
-{{- with .Values.nats.tls }}
-tls {
-  cert_file: "/etc/stanchion/tls/{{ .cert | default "tls.crt" }}"
-  key_file: "/etc/stanchion/tls/{{ .key | default "tls.key" }}"
-  {{- with .ca }}
-  ca_file: "/etc/stanchion/tls/{{ . }}"
-  verify: true
-  {{- end }}
-}
-{{- end }}
-{{- if .Values.auth.enabled }}
-include "../auth/{{ .Values.auth.secret.key }}"
-{{- end }}
-{{- end }}
-{{- with .Values.nats.config }}
-{{ . | trim }}
-{{- end }}
+{{- end -}}
 
-streaming {
-  id: {{ .Values.stan.clusterID | default (include "stan.name" .) | quote }}
-  dir: {{ .Values.store.file.path | quote }}
-  {{- if .Values.stan.waitForImport }}
-  wait_for_import: true
-  {{- end }}
-  {{- /* The nodes of a cluster need a file store. For the type "memory", it is on a volume that ends with the pod. */}}
-  store: {{ if include "stan.clustered" . }}file{{ else }}{{ .Values.store.type }}{{ end }}
-  {{- with .Values.store.limits }}
-  store_limits: {{ toRawJson . }}
-  {{- end }}
-  {{- with .Values.store.config }}
-  {{- . | trim | nindent 2 }}
-  {{- end }}
-  {{- if .Values.stan.nats.url }}
-  nats_server_url: {{ .Values.stan.nats.url | quote }}
-  {{- with .Values.stan.credentials }}
-  credentials: "/etc/stanchion/credentials/{{ .secret.key }}"
-  {{- end }}
-  {{- if .Values.stan.tls.enabled }}
-  tls {
-    client_ca: "/etc/stanchion/nats-tls/ca.crt"
-    client_cert: "/etc/stanchion/nats-tls/tls.crt"
-    client_key: "/etc/stanchion/nats-tls/tls.key"
-  }
-  {{- end }}
-  {{- end }}
-  {{- if include "stan.clustered" . }}
-  cluster {
-    peers: [
-      {{- include "stan.peers" . }}
-    ]
-    listen: "0.0.0.0"
-    secret: $CLUSTER_SECRET
-  }
-  {{- end }}
-}
+{{/* The value nats.tls, or its counterpart for the certificate of cert-manager. */}}
+{{- define "stan.clientTls" -}}
+{{- $issued := dict "secret" (dict "name" (printf "%s-tls" (include "stan.name" .))) -}}
+{{- toYaml (mergeOverwrite (ternary $issued (dict) .Values.certManager.enabled) (deepCopy .Values.nats.tls)) -}}
 {{- end -}}
 
 {{/* Secrets that are mounted below /etc/stanchion, by the name of their directory. */}}
@@ -140,11 +101,62 @@ credentials: {{ .secret.name }}
 nats-tls: {{ required "stan.tls.secretName is missing" .Values.stan.tls.secretName }}
 {{- end }}
 {{- else }}
-{{- with .Values.nats.tls }}
+{{- with include "stan.clientTls" . | fromYaml }}
 tls: {{ .secret.name }}
 {{- end }}
-{{- if .Values.auth.enabled }}
-auth: {{ required "auth.secret.name is missing" .Values.auth.secret.name }}
+{{- if and .Values.auth.enabled .Values.auth.basic }}
+auth: {{ include "stan.name" . }}-users
+{{- else if .Values.auth.enabled }}
+auth: {{ required "auth.secret.name is missing; or list the users in auth.basic" .Values.auth.secret.name }}
 {{- end }}
 {{- end }}
+{{- end -}}
+
+{{/* Values that the configuration takes from the environment, so that they are not in the config map. */}}
+{{- define "stan.secretVariables" -}}
+{{- with .Values.store.sql }}
+{{- if and (eq $.Values.store.type "sql") (not .secret.name) }}
+SQL_SOURCE: {{ .source | default (include "stan.sqlSource" .) | quote }}
+{{- end }}
+{{- end }}
+{{- with .Values.store.sqlMirror.source }}
+SQL_MIRROR_SOURCE: {{ . | quote }}
+{{- end }}
+{{- if .Values.stan.auth.enabled }}
+{{- with .Values.stan.auth.password }}
+STREAMING_PASSWORD: {{ . | quote }}
+{{- end }}
+{{- with .Values.stan.auth.token }}
+STREAMING_TOKEN: {{ . | quote }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* The source that the values db* of store.sql describe. */}}
+{{- define "stan.sqlSource" -}}
+{{- $host := required "store.type is sql; set store.sql.source, store.sql.secret.name or store.sql.dbHost" (.dbHost | default nil) -}}
+{{- if eq .driver "mysql" -}}
+{{- printf "%s:%v@tcp(%s:%v)/%s" .dbUser .dbPassword $host (.dbPort | default 3306) .dbName -}}
+{{- else -}}
+{{- $password := toString .dbPassword | urlquery | replace "+" "%20" -}}
+{{- printf "postgres://%s:%s@%s:%v/%s" (urlquery .dbUser) $password $host (.dbPort | default 5432) .dbName -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The file with the users of auth.basic. */}}
+{{- define "stan.users" -}}
+{{- with .Values.auth.basic.accounts }}
+accounts: {{ toRawJson . }}
+{{- end }}
+{{- with .Values.auth.basic.users }}
+authorization: { users: {{ toRawJson . }} }
+{{- end }}
+{{- with .Values.auth.basic.noAuthUser }}
+no_auth_user: {{ . | quote }}
+{{- end }}
+{{- end -}}
+
+{{- define "stan.containerSecurity" -}}
+{{- $strict := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
+{{- toYaml (mergeOverwrite $strict (deepCopy .Values.stan.securityContext)) -}}
 {{- end -}}

@@ -1,3 +1,5 @@
+{{- /* A standby with a client port is never ready, so a budget would never let the active pod be evicted. */}}
+{{- if or .Values.stan.nats.url (not (include "stan.standbys" .)) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -9,3 +11,4 @@ spec:
   selector:
     matchLabels:
       app: {{ include "stan.name" . }}
+{{- end }}

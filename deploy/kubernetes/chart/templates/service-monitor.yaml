@@ -24,7 +24,12 @@ spec:
       part: nodes
   endpoints:
     - port: monitor
-      path: /metrics
+      path: {{ .path }}
+      # The alerts and the dashboard tell clusters apart by the job, and look for jobs that begin with "stanchion".
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: stanchion/{{ $.Release.Namespace }}/{{ include "stan.name" $ }}
       {{- with .interval }}
       interval: {{ . }}
       {{- end }}

@@ -1,15 +1,25 @@
+{{- include "stan.checkValues" . -}}
 {{- include "stan.checkUpgrade" . -}}
+{{- $store := .Values.store -}}
+{{- $hasIdleStandbys := and (include "stan.standbys" .) (not .Values.stan.nats.url) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ include "stan.name" . }}
   labels:
     {{- include "stan.labels" . | nindent 4 }}
+  annotations:
+    stanchion.io/clustered: {{ include "stan.clustered" . | quote }}
 spec:
   replicas: {{ include "stan.replicas" . }}
   serviceName: {{ include "stan.nodes" . }}
   # The first start of a cluster waits for a majority, so the pods must not wait for each other. Updates still go pod by pod.
   podManagementPolicy: Parallel
+  {{- if $hasIdleStandbys }}
+  # A standby is not ready, so that the service sends it no clients. A rolling update would wait for it for ever.
+  updateStrategy:
+    type: OnDelete
+  {{- end }}
   selector:
     matchLabels:
       app: {{ include "stan.name" . }}
@@ -18,7 +28,7 @@ spec:
       labels:
         app: {{ include "stan.name" . }}
       annotations:
-        checksum/config: {{ include "stan.config" . | sha256sum }}
+        checksum/config: {{ print (include "stan.config" .) (include "stan.secretVariables" .) (include "stan.users" .) | sha256sum }}
         {{- if .Values.exporter.enabled }}
         prometheus.io/scrape: "true"
         prometheus.io/port: "8222"
@@ -32,7 +42,7 @@ spec:
       terminationGracePeriodSeconds: 70
       automountServiceAccountToken: false
       enableServiceLinks: false
-      {{- with .Values.serviceAccountName }}
+      {{- with include "stan.serviceAccount" . }}
       serviceAccountName: {{ . }}
       {{- end }}
       {{- with .Values.imagePullSecrets }}
@@ -67,6 +77,10 @@ spec:
       topologySpreadConstraints:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+      {{- with include "stan.initContainers" . | trim }}
+      initContainers:
+        {{- . | nindent 8 }}
+      {{- end }}
       containers:
         - name: stan
           image: {{ .Values.stan.image }}
@@ -80,7 +94,7 @@ spec:
             {{- end }}
             {{- if not .Values.stan.nats.url }}
             - -client_advertise
-            - $(POD_NAME).{{ include "stan.nodes" . }}.{{ .Release.Namespace }}.svc:4222
+            - {{ include "stan.advertise" . | quote }}
             {{- end }}
           env:
             - name: POD_NAME
@@ -89,12 +103,12 @@ spec:
                   fieldPath: metadata.name
             - name: STANCHION_HEAP
               value: {{ .Values.stan.heap | quote }}
-            {{- if include "stan.clustered" . }}
-            - name: CLUSTER_SECRET
-              valueFrom:
-                secretKeyRef:
-                  name: {{ include "stan.clusterSecret" . }}
-                  key: secret
+            {{- with include "stan.secretEnv" . | trim }}
+            {{- . | nindent 12 }}
+            {{- end }}
+            {{- if or $store.drivers.image $store.drivers.volume }}
+            - name: STANCHION_SQL_DRIVERS
+              value: /drivers
             {{- end }}
             {{- with .Values.stan.env }}
             {{- toYaml . | nindent 12 }}
@@ -121,19 +135,33 @@ spec:
             {{- toYaml .Values.livenessProbe.probe | nindent 12 }}
           {{- end }}
           readinessProbe:
+            {{- if and .Values.clusterReadinessProbe.enabled .Values.clusterReadinessProbe.probe }}
+            {{- toYaml .Values.clusterReadinessProbe.probe | nindent 12 }}
+            {{- else if $hasIdleStandbys }}
+            {{- /* The period adds to the time of a failover. */}}
+            {{- toYaml (set (deepCopy .Values.readinessProbe) "periodSeconds" 1) | nindent 12 }}
+            {{- else if include "stan.standbys" . }}
+            {{- /* Clients connect to the NATS server, so readiness only paces a rolling update, and a standby must pass. */}}
+            httpGet:
+              path: /livez
+              port: monitor
+            {{- else }}
             {{- toYaml .Values.readinessProbe | nindent 12 }}
+            {{- end }}
           resources:
             {{- include "stan.resources" . | nindent 12 }}
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
+            {{- include "stan.containerSecurity" . | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: {{ .Values.store.volume.mount }}
             - name: tmp
               mountPath: /tmp
+            {{- if or $store.drivers.image $store.drivers.volume }}
+            - name: drivers
+              mountPath: /drivers
+              readOnly: true
+            {{- end }}
             {{- range $directory, $secret := include "stan.secrets" . | fromYaml }}
             - name: {{ $directory }}
               mountPath: /etc/stanchion/{{ $directory }}
@@ -151,9 +179,17 @@ spec:
           secret:
             secretName: {{ $secret }}
         {{- end }}
-        {{- if or (not .Values.store.volume.enabled) (eq .Values.store.type "memory") }}
+        {{- if or $store.drivers.image $store.drivers.volume }}
+        - name: drivers
+          {{- toYaml ($store.drivers.volume | default (dict "emptyDir" dict)) | nindent 10 }}
+        {{- end }}
+        {{- if or (not $store.volume.enabled) (eq $store.type "memory") (and (eq $store.type "sql") (not $store.sql.keepCache)) }}
         - name: data
           emptyDir: {}
+        {{- else if $store.volume.persistentVolumeClaim.claimName }}
+        - name: data
+          persistentVolumeClaim:
+            claimName: {{ $store.volume.persistentVolumeClaim.claimName }}
         {{- else }}
   volumeClaimTemplates:
     - metadata:

@@ -13,6 +13,7 @@ public enum ExternalProgram {
     ACTIONLINT("actionlint"),
     /** Chrome comes first: on Ubuntu, {@code chromium} is a snap, which cannot read the temporary directory. */
     CHROMIUM("google-chrome", "chromium"),
+    DOCKER_COMPOSE("docker-compose"),
     HELM("helm"),
     NATS_SERVER("nats-server"),
     NATS_STREAMING_SERVER("nats-streaming-server"),

@@ -2,48 +2,36 @@ package io.stanchion.node.config;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.stanchion.gateway.security.tls.CertificateAuthority;
-import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
-import io.stanchion.node.cli.process.PathValidator;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Renders the chart, and gives the result to the programs that read it. A directory stands for the file system of a pod. */
+/** Renders the chart, and gives the result to the programs that read it. */
 class HelmChartIT {
-    private static final Path KUBERNETES = Documents.ROOT.resolve("deploy/kubernetes");
-    private static final Pattern SECRET_MOUNT = Pattern.compile("mountPath: /etc/stanchion/(?!config)(\\S+)");
-
+    private static final String ADMIN_LABEL = "stanchion.io/admin-of: orders";
     private static final String USERS = "auth.enabled=true,auth.secret.name=users";
     private static final String TLS = "nats.tls.secret.name=tls,nats.tls.ca=ca.crt";
     private static final String EXTERNAL =
             "stan.nats.url=nats://nats:4222,stan.tls.enabled=true,stan.tls.secretName=tls";
     private static final String LIMITS =
-            "nats.limits.maxPayload=524288,nats.limits.maxPings=3,nats.limits.writeDeadline=5s,"
+            "nats.limits.maxPayload=512KB,nats.limits.maxPings=3,nats.limits.writeDeadline=5s,"
                     + "nats.limits.maxConnections=100,nats.limits.maxSubscriptions=100,nats.limits.maxControlLine=4096,"
                     + "nats.limits.maxPending=67108864,nats.limits.lameDuckDuration=40s,nats.pingInterval=10s,"
-                    + "store.limits.max_msgs=10000000,store.limits.max_age=24h,stan.logging.debug=true";
-
-    private final ConfigLoader loader =
-            new ConfigLoader(Program.STANCHION, Map.of("CLUSTER_SECRET", "kq7Zr2Lw9Xv4Tn8Bc3Hs6Jd1Mf5Gy0Pa")::get);
+                    + "store.limits.max_msgs=10000000,store.limits.max_age=24h,store.limits.max_bytes=1GB,stan.logging.debug=true";
 
     @TempDir
     private Path directory;
@@ -61,80 +49,152 @@ class HelmChartIT {
     @ParameterizedTest
     @MethodSource("values")
     void shouldRenderAConfigurationThatANodeAccepts(int nodes, String values) throws Exception {
-        String manifests = render(values);
-        List<String> arguments = new ArrayList<>(List.of("-t", "-c", createPod(manifests, manifests)));
-        if (manifests.contains("-cluster_node_id")) {
-            arguments.addAll(List.of("-cluster_node_id", "orders-0"));
-        }
+        NodeConfig config = render(values).node();
 
-        NodeConfig config = ((ConfigLoader.ShowConfig) loader.load(arguments.toArray(String[]::new))).config();
-
-        assertThat(PathValidator.problems(config)).isEmpty();
         assertThat(config.streaming().clusterId()).isEqualTo("orders");
         assertThat(config.cluster().members()).hasSize(nodes);
     }
 
     @Test
     void shouldLetBackupImportAndRestoreReadAConfigurationWithUsers() throws Exception {
-        String manifests = render(USERS + "," + TLS);
+        RenderedChart chart = render(USERS + "," + TLS);
 
         for (String job : List.of("backup.yaml", "import.yaml")) {
-            String file = createPod(manifests, Files.readString(KUBERNETES.resolve(job)));
-            assertThat(loader.loadPeerSecurity(file).isOn()).as(job).isTrue();
+            String pod = Files.readString(RenderedChart.KUBERNETES.resolve(job));
+            assertThat(chart.loader(pod)
+                            .loadPeerSecurity(chart.createFiles(pod))
+                            .isOn())
+                    .as(job)
+                    .isTrue();
+            assertThat(pod).contains(ADMIN_LABEL);
         }
-        String file = createPod(manifests, Files.readString(KUBERNETES.resolve("restore.yaml")));
-        assertThat(loader.load("-c", file, "-cluster_node_id", "orders-0")).isInstanceOf(ConfigLoader.Run.class);
+        String pod = Files.readString(RenderedChart.KUBERNETES.resolve("restore.yaml"));
+        assertThat(chart.loader(pod).load("-c", chart.createFiles(pod), "-cluster_node_id", "orders-0"))
+                .isInstanceOf(ConfigLoader.Run.class);
     }
 
     @Test
     void shouldLetPodsBecomeReadyWhileTheyWaitForAnImport() throws Exception {
-        String manifests = render("stan.waitForImport=true," + EXTERNAL);
+        RenderedChart chart = render("stan.waitForImport=true," + EXTERNAL);
 
-        assertThat(loader.loadAny(createPod(manifests, manifests)).streaming().waitsForImport())
-                .isTrue();
-        assertThat(manifests).contains("path: /readyz?allow-import-wait=true");
+        assertThat(chart.node().streaming().waitsForImport()).isTrue();
+        assertThat(chart.manifests()).contains("path: /readyz?allow-import-wait=true");
     }
 
     @Test
-    void shouldRefuseADataDirectoryThatIsNotOnTheVolume() throws Exception {
-        try (ChildProcess helm = new ChildProcess(template("store.volume.mount=/volume"))) {
-            assertThat(helm.awaitExit(1, TIMEOUT)).contains("put it below store.volume.mount (/volume)");
+    void shouldTakeAccountsFromTheValuesAndKeepPasswordsOutOfTheConfigMap() throws Exception {
+        RenderedChart chart = render("""
+                cluster: {enabled: false}
+                store: {cluster: {enabled: false}, file: {options: {sync: true}}}
+                nats: {logging: {debug: true, trace: true}}
+                stan:
+                  auth: {enabled: true, username: stan, password: hunter2}
+                auth:
+                  enabled: true
+                  systemAccount: SYS
+                  basic:
+                    accounts:
+                      STAN: {imports: [], exports: [], users: [{user: stan, pass: hunter2}]}
+                      SYS: {users: [{user: sys, pass: hunter2}]}
+                """);
+
+        assertThat(chart.node().accounts().streaming()).isEqualTo("STAN");
+        assertThat(chart.only("ConfigMap") + chart.only("StatefulSet")).doesNotContain("hunter2");
+    }
+
+    @Test
+    void shouldLogInWithTheTokenOfTheNatsOperator() throws Exception {
+        RenderedChart chart = render("""
+                stan:
+                  nats:
+                    url: nats.messaging:4222
+                    serviceRoleAuth: {enabled: "true", natsClusterName: nats}
+                """);
+
+        assertThat(chart.node().streaming().external().login().user()).isEqualTo("orders");
+        assertThat(chart.only("NatsServiceRole")).contains("name: orders\n", "nats_cluster: nats");
+        assertThat(chart.only("StatefulSet")).contains("serviceAccountName: orders", "name: orders-nats-bound-token");
+    }
+
+    @Test
+    void shouldAdvertiseAndCertifyTheAddressOfEachLoadBalancer() throws Exception {
+        RenderedChart chart = render("""
+                loadBalancer:
+                  enabled: true
+                  perPod: true
+                  port: 443
+                  advertise: $(POD_NAME).example.com
+                  annotations: {hostname: $(POD_NAME).example.com}
+                certManager: {enabled: true, issuerRef: {name: ca}, dnsNames: [192.0.2.1]}
+                """);
+
+        NodeConfig config = chart.node();
+        assertThat(config.report().settings().get("client_advertise").text()).contains("orders-0.example.com:443");
+        assertThat(config.gateway().tls().isOn()).isTrue();
+        assertThat(chart.all("Service"))
+                .filteredOn(service -> service.contains("type: LoadBalancer"))
+                .hasSize(3)
+                .noneMatch(service -> service.contains("monitor\n"))
+                .last(STRING)
+                .contains("pod-name: orders-2", "hostname: orders-2.example.com", "port: 443");
+        assertThat(chart.only("Certificate"))
+                .contains("secretName: orders-tls", "- orders-2.example.com", "ipAddresses:\n    - 192.0.2.1");
+        // Kubernetes does not update a file that is mounted with subPath.
+        assertThat(chart.only("StatefulSet")).contains("secretName: orders-tls").doesNotContain("subPath");
+    }
+
+    @Test
+    void shouldLetBackupsThroughTheNetworkPolicyAndCloseAPortWithoutSources() throws Exception {
+        RenderedChart chart = render("""
+                networkPolicy: {enabled: true, clients: [], egress: [{ports: [{port: 5432}]}]}
+                auth: {enabled: true, basic: {users: [{user: ann, password: pw}]}}
+                store:
+                  backup: {enabled: true, s3Path: "s3://bucket/backups", credentialsSecretName: aws}
+                """);
+
+        assertThat(chart.only("NetworkPolicy"))
+                .contains(ADMIN_LABEL, "[Ingress, Egress]", "port: 53", "port: 5432")
+                .doesNotContain("4222");
+        String job = chart.only("CronJob");
+        assertThat(job).contains(ADMIN_LABEL, "s3://bucket/backups/orders", "key: awsSecretKeyId");
+        assertThat(chart.loader(job).loadPeerSecurity(chart.createFiles(job)).isOn())
+                .isTrue();
+    }
+
+    @Test
+    void shouldGiveThePrometheusOperatorTheAlertsOfTheArchive() throws Exception {
+        RenderedChart chart = render("exporter.serviceMonitor.enabled=true,exporter.prometheusRule.enabled=true,"
+                + "exporter.prometheusRule.without={StanchionNodeDown}");
+        String rules = chart.only("PrometheusRule").replaceFirst("(?s).*\nspec:\n", "");
+        Path file = Files.writeString(directory.resolve("rules.yml"), rules);
+        long alerts = Files.readAllLines(Documents.ROOT.resolve("deploy/monitoring/alerts.yml")).stream()
+                .filter(line -> line.contains("- alert: "))
+                .count();
+
+        assertThat(ChildProcess.run(ExternalProgram.PROMTOOL.command("check", "rules", file.toString())))
+                .contains("SUCCESS: " + (alerts - 1) + " rules found");
+        assertThat(rules).contains("job=~\"stanchion.*\"").doesNotContain("StanchionNodeDown");
+        assertThat(chart.only("ServiceMonitor")).contains("replacement: stanchion/");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            store.volume.mount=/volume                          | put it below store.volume.mount (/volume)
+            store.ft.group=a                                    | name a ReadWriteMany claim
+            store.volume.persistentVolumeClaim.claimName=shared | would give all pods the same directory
+            store.sql.dbHost=db                                 | set store.type to sql
+            store.type=sql                                      | set store.sql.source
+            store.type=sql,store.cluster.enabled=true           | use store.sqlMirror
+            store.partitioning.enabled=true                     | list them in store.limits.channels
+            loadBalancer.enabled=true                           | loadBalancer.advertise is missing
+            """)
+    void shouldRefuseValuesThatCannotWork(String values, String remedy) throws Exception {
+        try (ChildProcess helm = new ChildProcess(RenderedChart.command(values, directory))) {
+            assertThat(helm.awaitExit(1, TIMEOUT)).contains(remedy);
         }
     }
 
-    private static String render(String values) throws Exception {
-        return ChildProcess.run(template(values));
-    }
-
-    private static ProcessBuilder template(String values) {
-        return ExternalProgram.HELM.command(
-                "template", "orders", KUBERNETES.resolve("chart").toString(), "--set", values);
-    }
-
-    /** Writes the rendered configuration, and only the secrets that the pod mounts. Returns the name of the configuration file. */
-    private String createPod(String manifests, String pod) throws IOException {
-        Path root = Files.createTempDirectory(directory, "pod");
-        for (MatchResult mount : SECRET_MOUNT.matcher(pod).results().toList()) {
-            createSecret(Files.createDirectory(root.resolve(mount.group(1))));
-        }
-        String text = manifests
-                .replaceFirst("(?s).*stanchion.conf: \\|\n(.*?)\n---.*", "$1")
-                .replace("\"/etc/stanchion/", "\"" + root + "/")
-                .replace("\"/data/stan/", "\"" + root + "/");
-        Path dir = Files.createDirectory(root.resolve("config"));
-        return Files.writeString(dir.resolve("stanchion.conf"), text).toString();
-    }
-
-    private static void createSecret(Path dir) throws IOException {
-        if (dir.endsWith("auth")) {
-            Files.writeString(
-                    dir.resolve("authorization.conf"), "authorization { users: [{user: ann, password: pw}] }");
-            return;
-        }
-        Path issued = dir.resolve("issued");
-        CertificateAuthority.create(dir.resolve("authority"), Instant.now()).issue("orders", issued);
-        Files.copy(issued.resolve(Names.CERTIFICATE), dir.resolve("tls.crt"));
-        Files.copy(issued.resolve(Names.KEY), dir.resolve("tls.key"));
-        Files.copy(issued.resolve(Names.AUTHORITY), dir.resolve("ca.crt"));
+    private RenderedChart render(String values) throws Exception {
+        return RenderedChart.of(values, directory);
     }
 }

@@ -1,0 +1,33 @@
+{{/* Refuses combinations of values that would lose data or could not work. */}}
+{{- define "stan.checkValues" -}}
+{{- $store := .Values.store -}}
+{{- $isSql := eq $store.type "sql" -}}
+{{- $claim := $store.volume.persistentVolumeClaim.claimName -}}
+{{- if not (hasPrefix (printf "%s/" (clean $store.volume.mount)) (printf "%s/" (clean $store.file.path))) -}}
+{{- fail (printf "store.file.path (%s) must be on the volume; put it below store.volume.mount (%s)" $store.file.path $store.volume.mount) -}}
+{{- else if and $isSql (include "stan.clustered" .) -}}
+{{- fail "a cluster cannot have store.type sql; set store.ft.group instead of store.cluster.enabled, or use store.sqlMirror" -}}
+{{- else if and (not $isSql) (or $store.sql.source $store.sql.secret.name $store.sql.dbHost) -}}
+{{- fail "store.sql names a database that would not be used; set store.type to sql, or use store.sqlMirror" -}}
+{{- else if and $isSql (include "stan.hasMirror" .) -}}
+{{- fail "store.sqlMirror cannot be combined with store.type sql; remove one of them" -}}
+{{- else if and $isSql $store.sql.initdb.enabled (ne $store.sql.driver "postgres") -}}
+{{- fail "store.sql.initdb is for PostgreSQL only; create the tables that \"stanchion export --print-schema\" shows" -}}
+{{- else if and $claim (or (include "stan.clustered" .) $isSql) -}}
+{{- fail "store.volume.persistentVolumeClaim would give all pods the same directory; remove it, or use it with store.ft.group and store.type file" -}}
+{{- else if and (include "stan.standbys" .) (not $isSql) (not (and $claim $store.volume.enabled (eq $store.type "file"))) -}}
+{{- fail "store.ft.group needs a shared store; name a ReadWriteMany claim in store.volume.persistentVolumeClaim.claimName, or set store.type to sql" -}}
+{{- else if and $store.partitioning.enabled (not $store.limits.channels) -}}
+{{- fail "a partition needs channels; list them in store.limits.channels" -}}
+{{- else if and $store.backup.enabled (not (include "stan.clustered" .)) -}}
+{{- fail "store.backup needs a cluster; otherwise run \"stanchion backup\" in the active pod" -}}
+{{- else if and .Values.stan.nats.url (or .Values.loadBalancer.enabled .Values.certManager.enabled) -}}
+{{- fail "with stan.nats.url the pods have no port for clients; turn loadBalancer and certManager off" -}}
+{{- else if and .Values.loadBalancer.enabled (not .Values.loadBalancer.advertise) -}}
+{{- fail "loadBalancer.advertise is missing; set it to the host name at which outside clients reach the load balancer" -}}
+{{- else if and .Values.loadBalancer.enabled (ne .Values.loadBalancer.perPod (contains "$(POD_NAME)" .Values.loadBalancer.advertise)) -}}
+{{- fail "write $(POD_NAME) in loadBalancer.advertise if loadBalancer.perPod is true, and only then" -}}
+{{- else if and .Values.auth.basic .Values.auth.secret.name -}}
+{{- fail "auth.basic and auth.secret both name users; remove one of them" -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,72 @@
+{{/* Takes a list of three: the name of a variable, and the name and key of its secret. */}}
+{{- define "stan.fromSecret" }}
+- name: {{ index . 0 }}
+  valueFrom:
+    secretKeyRef:
+      name: {{ index . 1 }}
+      key: {{ index . 2 }}
+{{- end -}}
+
+{{/* The environment variables that the configuration refers to. */}}
+{{- define "stan.secretEnv" }}
+{{- if include "stan.hasPeers" . }}
+{{- include "stan.fromSecret" (list "CLUSTER_SECRET" (include "stan.clusterSecret" .) "secret") }}
+{{- end }}
+{{- range $variable, $_ := include "stan.secretVariables" . | fromYaml }}
+{{- include "stan.fromSecret" (list $variable (printf "%s-variables" (include "stan.name" $)) $variable) }}
+{{- end }}
+{{- with .Values.store.sql.secret }}
+{{- if .name }}
+{{- include "stan.fromSecret" (list "SQL_SOURCE" .name .key) }}
+{{- end }}
+{{- end }}
+{{- with .Values.store.sqlMirror.secret }}
+{{- if .name }}
+{{- include "stan.fromSecret" (list "SQL_MIRROR_SOURCE" .name .key) }}
+{{- end }}
+{{- end }}
+{{- with .Values.stan.nats.serviceRoleAuth }}
+{{- if eq (toString .enabled) "true" }}
+{{- $cluster := required "stan.nats.serviceRoleAuth.natsClusterName is missing" .natsClusterName }}
+{{- include "stan.fromSecret" (list "NATS_BOUND_TOKEN" (printf "%s-%s-bound-token" (include "stan.serviceAccount" $) $cluster) "token") }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "stan.initContainers" }}
+{{- with .Values.store.drivers }}
+{{- if .image }}
+- name: drivers
+  image: {{ .image }}
+  command: [cp, {{ required "store.drivers.jar is missing; set it to the path of the driver in store.drivers.image" (.jar | default nil) | quote }}, /drivers/]
+  securityContext:
+    {{- include "stan.containerSecurity" $ | nindent 4 }}
+  volumeMounts:
+    - name: drivers
+      mountPath: /drivers
+{{- end }}
+{{- end }}
+{{- if and (eq .Values.store.type "sql") .Values.store.sql.initdb.enabled }}
+- name: schema
+  image: {{ .Values.stan.image }}
+  imagePullPolicy: {{ .Values.stan.pullPolicy }}
+  command: [sh, -c, "stanchion export --print-schema --sql-driver postgres >/tmp/schema.sql"]
+  securityContext:
+    {{- include "stan.containerSecurity" . | nindent 4 }}
+  volumeMounts:
+    - name: tmp
+      mountPath: /tmp
+- name: initdb
+  image: {{ .Values.store.sql.initdb.image }}
+  command: [psql, --set=ON_ERROR_STOP=1, --file=/etc/stanchion/config/initdb.sql, --dbname=$(SQL_SOURCE)]
+  env:
+    {{- include "stan.secretEnv" . | trim | nindent 4 }}
+  securityContext:
+    {{- include "stan.containerSecurity" . | nindent 4 }}
+  volumeMounts:
+    - name: tmp
+      mountPath: /tmp
+    - name: config
+      mountPath: /etc/stanchion/config
+{{- end }}
+{{- end -}}
