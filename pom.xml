@@ -70,6 +70,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <jimfs.version>1.3.1</jimfs.version>
     <archunit.version>1.5.0</archunit.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -296,6 +297,18 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.jimfs</groupId>
+        <artifactId>jimfs</artifactId>
+        <version>${jimfs.version}</version>
+        <exclusions>
+          <!-- A test library must not decide the version in the archive, which gRPC does. -->
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
     </dependencies>
   </dependencyManagement>

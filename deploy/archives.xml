@@ -28,6 +28,7 @@
   <target name="all" depends="select-all, pack"/>
 
   <target name="select-host">
+    <condition property="selected" value="windows-x86_64"><os family="windows"/></condition>
     <condition property="selected" value="macos"><os family="mac"/></condition>
     <condition property="selected" value="linux-aarch64" else="linux-x86_64"><os arch="aarch64"/></condition>
     <property name="pack.${selected}" value="true"/>
@@ -37,17 +38,29 @@
     <property name="pack.linux-x86_64" value="true"/>
     <property name="pack.linux-aarch64" value="true"/>
     <property name="pack.macos" value="true"/>
+    <property name="pack.windows-x86_64" value="true"/>
   </target>
 
-  <target name="pack">
+  <!-- On Windows the JVM looks for a library without the prefix "lib". -->
+  <target name="pack-windows" if="pack.windows-x86_64">
+    <property name="zip" location="${target}/${release}-windows-x86_64.zip"/>
+    <zip destfile="${zip}">
+      <zipfileset dir="${layout}" includes="*/bin/*.cmd"/>
+      <zipfileset dir="${layout}" includes="*/lib/native/*win64.dll" fullpath="${release}/lib/native/rocksdbjni-win64.dll"/>
+      <zipfileset dir="${layout}" excludes="*/bin/**,*/cache/**,*/lib/native/**,*/systemd/**,*/docker/**"/>
+    </zip>
+    <checksum file="${zip}" algorithm="SHA-256" fileext=".sha256" format="MD5SUM" forceoverwrite="true"/>
+  </target>
+
+  <target name="pack" depends="pack-windows">
     <macrodef name="platform">
       <attribute name="name"/>
       <attribute name="libraries"/>
       <sequential>
         <tar destfile="${target}/${release}-@{name}.tar.gz" compression="gzip" longfile="posix">
-          <tarfileset dir="${layout}" filemode="755" includes="*/bin/**"/>
+          <tarfileset dir="${layout}" filemode="755" includes="*/bin/**" excludes="**/*.cmd"/>
           <tarfileset dir="${layout}" includes="*/lib/native/@{libraries}"/>
-          <tarfileset dir="${layout}" excludes="*/bin/**,*/cache/**,*/lib/native/**"/>
+          <tarfileset dir="${layout}" excludes="*/bin/**,*/cache/**,*/lib/native/**,*/windows/**"/>
         </tar>
         <checksum file="${target}/${release}-@{name}.tar.gz" algorithm="SHA-256" fileext=".sha256" format="MD5SUM" forceoverwrite="true"/>
       </sequential>

@@ -23,12 +23,16 @@
       <includes>
         <include>conf/**</include>
         <include>systemd/**</include>
+        <include>windows/**</include>
         <include>docker/**</include>
         <include>kubernetes/**</include>
         <include>monitoring/**</include>
         <include>docs/**</include>
         <include>README.md</include>
       </includes>
+      <excludes>
+        <exclude>kubernetes/chart/alerts.yml</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/..</directory>
@@ -43,6 +47,13 @@
       <outputDirectory>lib</outputDirectory>
     </fileSet>
   </fileSets>
+  <files>
+    <!-- Helm reads only files inside a chart. A checkout has a symbolic link there. -->
+    <file>
+      <source>${project.basedir}/monitoring/alerts.yml</source>
+      <outputDirectory>kubernetes/chart</outputDirectory>
+    </file>
+  </files>
   <dependencySets>
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
@@ -67,6 +78,7 @@
           <include>librocksdbjni-linux64*.so</include>
           <include>librocksdbjni-linux-aarch64*.so</include>
           <include>librocksdbjni-osx-*.jnilib</include>
+          <include>librocksdbjni-win64.dll</include>
         </includes>
       </unpackOptions>
     </dependencySet>

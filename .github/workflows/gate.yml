@@ -25,3 +25,41 @@ jobs:
           path: |
             chaos-tests/target/chaos-report
             **/target/*-reports
+
+  windows-archive:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B -ntp -DskipTests -Darchives=all package
+      - uses: actions/upload-artifact@v6
+        with:
+          name: windows-archive
+          path: deploy/target/stanchion-*.zip
+          if-no-files-found: error
+
+  windows:
+    needs: windows-archive
+    runs-on: windows-2025
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 25]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+      - uses: actions/download-artifact@v7
+        with:
+          name: windows-archive
+      - name: Try the archive, as a cluster and as a service
+        shell: pwsh
+        run: .ci/windows.ps1 (Get-Item stanchion-*.zip)

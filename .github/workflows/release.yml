@@ -21,7 +21,9 @@ jobs:
       - uses: actions/upload-artifact@v6
         with:
           name: archives
-          path: deploy/target/stanchion-*.tar.gz*
+          path: |
+            deploy/target/stanchion-*.tar.gz*
+            deploy/target/stanchion-*.zip*
           if-no-files-found: error
 
   # On native runners, because building the image starts a cluster ("stanchion prepare").

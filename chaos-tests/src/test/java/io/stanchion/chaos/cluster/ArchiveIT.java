@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -26,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @EnabledIfSystemProperty(named = "archives", matches = "host|all", disabledReason = "this build packs no archive")
 class ArchiveIT {
     private static final long BYTES_MAX = 60_000_000;
+    private static final String WINDOWS = "windows-x86_64";
 
     @TempDir
     private Path directory;
@@ -66,6 +70,34 @@ class ArchiveIT {
         needed.add(jar(lib, "ratis-patch-"));
         assertThat(names(lib, ".jar")).containsExactlyInAnyOrderElementsOf(needed);
         assertThat(names(lib.resolve("native"), "")).hasSize(2); // for two C libraries, or for two processors
+    }
+
+    @Soak
+    @Test
+    void shouldHoldLaunchersServiceAndLibraryForWindows() throws Exception {
+        try (FileSystem zip = FileSystems.newFileSystem(archive(WINDOWS))) {
+            Path home = zip.getPath(names(zip.getPath("/"), "").get(0));
+            Path lib = home.resolve("lib");
+
+            assertThat(names(home.resolve("bin"), ""))
+                    .containsExactlyInAnyOrder("stanchion.cmd", "nats-streaming-server.cmd");
+            assertThat(Files.readString(home.resolve("bin/stanchion.cmd"))).doesNotContainPattern("[^\r]\n");
+            assertThat(names(home.resolve("windows"), "")).containsExactly("stanchion-service.xml");
+            assertThat(names(lib.resolve("native"), "")).containsExactly("rocksdbjni-win64.dll");
+            assertThat(names(lib, ".jar"))
+                    .containsExactlyInAnyOrderElementsOf(
+                            names(unpack(hostPlatform()).resolve("lib"), ".jar"));
+        }
+    }
+
+    @Test
+    void shouldGiveTheChartTheAlertsAsAFile() throws Exception {
+        Path home = unpack(hostPlatform());
+
+        assertThat(Files.isSymbolicLink(home.resolve("kubernetes/chart/alerts.yml")))
+                .isFalse();
+        assertThat(home.resolve("kubernetes/chart/alerts.yml"))
+                .hasSameTextualContentAs(home.resolve("monitoring/alerts.yml"));
     }
 
     @Test
@@ -112,7 +144,8 @@ class ArchiveIT {
         Path module =
                 Path.of("..", name.equals("tests") ? "chaos-tests" : "deploy").toAbsolutePath();
         try (Stream<Path> built = Files.list(module.resolve(System.getProperty("output.directory", "target")))) {
-            return built.filter(file -> file.toString().endsWith('-' + name + ".tar.gz"))
+            String suffix = '-' + name + (name.equals(WINDOWS) ? ".zip" : ".tar.gz");
+            return built.filter(file -> file.toString().endsWith(suffix))
                     .findAny()
                     .orElseThrow();
         }

@@ -6,7 +6,10 @@ import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.wire.ServerInfo;
+import java.io.IOException;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
@@ -22,7 +25,7 @@ public final class ClientPort {
     private final Collection<Connection> connections;
     private final AtomicReference<ServerInfo> info;
     private volatile Authenticator authenticator = Authenticator.OPEN;
-    private volatile @Nullable ServerTls tls;
+    private final AtomicReference<@Nullable ServerTls> tls = new AtomicReference<>();
     private volatile boolean allowsCompression;
     private volatile long pingIntervalMillis;
 
@@ -76,11 +79,34 @@ public final class ClientPort {
 
     /** TLS for new connections; null for none. */
     public void secure(@Nullable ServerTls changed) {
-        tls = changed;
+        tls.set(changed);
+    }
+
+    /**
+     * Reads the files of the current TLS settings again, for new connections. Blocks.
+     *
+     * @throws IOException if they are unusable; then nothing changes
+     */
+    public void reloadTls() throws IOException {
+        ServerTls current = tls.get();
+        if (current != null) {
+            // Settings that a reload of the configuration has brought meanwhile take precedence.
+            tls.compareAndSet(current, ServerTls.load(current.settings(), tlsBlock()));
+        }
+    }
+
+    /** See {@link ServerTls#expiryWarnings}. */
+    public List<String> expiryWarnings(Instant now) {
+        ServerTls current = tls.get();
+        return current == null ? List.of() : current.expiryWarnings(tlsBlock(), now);
+    }
+
+    private String tlsBlock() {
+        return type == ConnectionType.WEBSOCKET ? "websocket.tls" : "tls";
     }
 
     public @Nullable ServerTls tls() {
-        return tls;
+        return tls.get();
     }
 
     /** Whether new connections may send compressed messages, for which each needs an inflater. */

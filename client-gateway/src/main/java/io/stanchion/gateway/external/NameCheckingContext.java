@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
@@ -18,23 +19,28 @@ import javax.net.ssl.TrustManager;
 
 /** An SSL context whose client sockets, layered over a connected socket, verify the server's host name. */
 final class NameCheckingContext extends SSLContext {
-    /** @param serverName empty for the name of the host that was connected to */
-    NameCheckingContext(SSLContext context, String serverName) {
-        super(new Spi(context, serverName), context.getProvider(), context.getProtocol());
+    /**
+     * @param sockets asked whenever a socket factory is needed, which the NATS client does for each connection
+     * @param serverName empty for the name of the host that was connected to
+     */
+    NameCheckingContext(SSLContext context, Supplier<SSLSocketFactory> sockets, String serverName) {
+        super(new Spi(context, sockets, serverName), context.getProvider(), context.getProtocol());
     }
 
     private static final class Spi extends SSLContextSpi {
         private final SSLContext context;
+        private final Supplier<SSLSocketFactory> sockets;
         private final String serverName;
 
-        Spi(SSLContext context, String serverName) {
+        Spi(SSLContext context, Supplier<SSLSocketFactory> sockets, String serverName) {
             this.context = context;
+            this.sockets = sockets;
             this.serverName = serverName;
         }
 
         @Override
         protected SSLSocketFactory engineGetSocketFactory() {
-            return new Factory(context.getSocketFactory(), serverName);
+            return new Factory(sockets.get(), serverName);
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.stanchion.gateway.connection.ClientPort;
 import io.stanchion.gateway.connection.Connection;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.ConnectionSlots;
@@ -299,14 +300,13 @@ public final class NatsServer implements AutoCloseable {
 
     /** Logs a warning for each certificate and authority of the ports for clients that expires soon. */
     public void warnOfExpiry(Instant now) {
-        warnOfExpiry(plain.port().tls(), "tls", now);
-        warnOfExpiry(web.port().tls(), "websocket.tls", now);
+        plain.port().expiryWarnings(now).forEach(log::warn);
+        web.port().expiryWarnings(now).forEach(log::warn);
     }
 
-    private static void warnOfExpiry(@Nullable ServerTls tls, String block, Instant now) {
-        if (tls != null) {
-            tls.expiryWarnings(block, now).forEach(log::warn);
-        }
+    /** The port for plain NATS connections, whose TLS also serves monitoring, or the port for WebSockets. */
+    public ClientPort clientPort(ConnectionType type) {
+        return type == ConnectionType.WEBSOCKET ? web.port() : plain.port();
     }
 
     /** Applies new limits and imports to an account. */

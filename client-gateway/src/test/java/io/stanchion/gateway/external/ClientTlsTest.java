@@ -1,12 +1,17 @@
 package io.stanchion.gateway.external;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.stanchion.gateway.external.ExternalNatsConfig.Login;
 import io.stanchion.gateway.external.ExternalNatsConfig.Tls;
 import io.stanchion.gateway.security.TestKeys;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,6 +42,24 @@ class ClientTlsTest {
     void shouldShowItsCertificateAndCheckTheServersName() throws Exception {
         connect(tls(client.keyFile(), server.certificateFile(), "nats.example", false))
                 .close();
+    }
+
+    @Test
+    void shouldReadRenewedFilesForEachConnectionAndKeepTheLastUsableOnes() throws Exception {
+        Path authority = Files.copy(Path.of(client.certificateFile()), directory.resolve("renewed-ca.pem"));
+        Options options = new Options.Builder()
+                .server(nats.url())
+                .connectionTimeout(TIMEOUT)
+                .sslContext(tls(client.keyFile(), authority.toString(), "nats.example", false)
+                        .newContext())
+                .build();
+        assertThatThrownBy(() -> Nats.connect(options)).isInstanceOf(IOException.class);
+
+        Files.copy(Path.of(server.certificateFile()), authority, StandardCopyOption.REPLACE_EXISTING);
+        Nats.connect(options).close();
+
+        Files.writeString(authority, "-----BEGIN CERTIFICATE-----\nMIIB");
+        Nats.connect(options).close();
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,10 +75,10 @@ public final class CheckpointStaging {
         }
         Directories.sync(incoming);
         Files.writeString(accepted, Long.toString(found.index()));
-        Directories.syncOne(accepted);
+        FileOperations.syncFile(accepted);
         drop();
-        Files.move(incoming, ready, StandardCopyOption.ATOMIC_MOVE);
-        Directories.syncOne(directory);
+        FileOperations.rename(incoming, ready);
+        FileOperations.syncDirectory(directory);
         deletion.delete(dropped);
         return found;
     }
@@ -100,7 +100,7 @@ public final class CheckpointStaging {
         if (Files.exists(ready)) {
             if (isOvertaken()) {
                 drop();
-                Directories.syncOne(directory);
+                FileOperations.syncDirectory(directory);
             } else {
                 install();
             }
@@ -129,17 +129,17 @@ public final class CheckpointStaging {
     private void drop() throws IOException {
         if (Files.exists(ready)) {
             deletion.delete(dropped);
-            Files.move(ready, dropped, StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(ready, dropped);
         }
     }
 
     private void install() throws IOException {
         if (Files.exists(database)) {
             deletion.delete(replaced);
-            Files.move(database, replaced, StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(database, replaced);
         }
-        Files.move(ready, database, StandardCopyOption.ATOMIC_MOVE);
-        Directories.syncOne(directory.resolve(".."));
-        Directories.syncOne(directory);
+        FileOperations.rename(ready, database);
+        FileOperations.syncDirectory(directory.resolve(".."));
+        FileOperations.syncDirectory(directory);
     }
 }

@@ -1,13 +1,12 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.stream.Stream;
@@ -45,13 +44,11 @@ public final class Directories {
     /** Files and the entries of all directories are on disk when this returns. */
     static void sync(Path directory) throws IOException {
         for (Path path : walk(directory).toList()) {
-            syncOne(path);
-        }
-    }
-
-    static void syncOne(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
+            if (Files.isDirectory(path)) {
+                FileOperations.syncDirectory(path);
+            } else {
+                FileOperations.syncFile(path);
+            }
         }
     }
 

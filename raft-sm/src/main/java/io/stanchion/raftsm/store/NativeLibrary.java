@@ -33,6 +33,9 @@ final class NativeLibrary {
     /** The file name that {@link RocksDB#loadLibrary(List)} expects. */
     private static final String UNPACKED = Environment.getJniLibraryFileName("rocksdbjni");
 
+    /** The file name that the JVM looks for in {@code java.library.path}. On Windows it lacks the prefix "lib" of the packed one. */
+    private static final String LOADED = System.mapLibraryName(Environment.getJniLibraryName("rocksdb"));
+
     private static final String DIRECTORY_PREFIX = "stanchion-rocksdb-";
 
     /** Unpacking takes a fraction of a second, so an older directory is abandoned. */
@@ -74,7 +77,8 @@ final class NativeLibrary {
     /** @param directories separated as in {@code java.library.path} */
     static boolean isUnpacked(String directories) {
         return Arrays.stream(directories.split(File.pathSeparator, -1))
-                .anyMatch(directory -> !directory.isEmpty() && Files.exists(Path.of(directory, PACKED)));
+                .filter(directory -> !directory.isEmpty())
+                .anyMatch(directory -> new File(directory, PACKED).exists() || new File(directory, LOADED).exists());
     }
 
     private static void loadFromJar() throws IOException {
@@ -94,8 +98,7 @@ final class NativeLibrary {
                 Files.copy(packed, unpacked);
                 RocksDB.loadLibrary(List.of(directory.toString()));
             } finally {
-                Files.deleteIfExists(unpacked);
-                Files.delete(directory);
+                deleteUnpacked(directory);
             }
         }
     }
@@ -117,9 +120,18 @@ final class NativeLibrary {
                     && Files.getLastModifiedTime(directory, LinkOption.NOFOLLOW_LINKS)
                             .toInstant()
                             .isBefore(since)) {
-                Files.deleteIfExists(directory.resolve(UNPACKED));
-                Files.delete(directory);
+                deleteUnpacked(directory);
             }
+        } catch (IOException e) {
+            log.debug("cannot examine {}", directory, e);
+        }
+    }
+
+    /** Windows cannot delete a library while it is loaded. A later process deletes it then. */
+    private static void deleteUnpacked(Path directory) {
+        try {
+            Files.deleteIfExists(directory.resolve(UNPACKED));
+            Files.delete(directory);
         } catch (IOException e) {
             log.debug("cannot delete {}", directory, e);
         }

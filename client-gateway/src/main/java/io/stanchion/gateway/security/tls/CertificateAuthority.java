@@ -1,13 +1,13 @@
 package io.stanchion.gateway.security.tls;
 
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
+import io.stanchion.platform.FileAccess;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -174,7 +174,7 @@ public final class CertificateAuthority {
     /** Only the owner may read it, from its first byte on. */
     private static void writeKey(Path file, PrivateKey content) throws IOException {
         Files.deleteIfExists(file);
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        FileAccess.createPrivateFile(file);
         Files.writeString(file, pem(new JcaPKCS8Generator(content, null)), StandardCharsets.US_ASCII);
     }
 

@@ -156,13 +156,12 @@ public final class ServerTls {
         List<String> warnings = new ArrayList<>();
         Instant soon = now.plus(EXPIRY_NOTICE);
         if (expiry.isBefore(soon)) {
-            warnings.add("a certificate in " + block + ".cert_file expires at " + expiry
-                    + "; replace it, and reload this node");
+            warnings.add("a certificate in " + block + ".cert_file expires at " + expiry + "; replace it");
         }
         Instant authorityEnd = authorityExpiry(now);
         if (authorityEnd != null && authorityEnd.isBefore(soon)) {
             warnings.add("an authority in " + block + ".ca_file expires at " + authorityEnd
-                    + ", and its clients are refused from then on; add its new certificate, and reload this node");
+                    + ", and its clients are refused from then on; add its new certificate");
         }
         return warnings;
     }

@@ -2,6 +2,7 @@ package io.stanchion.gateway.security.tls;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The TLS settings of a client port, as in the {@code tls} block of nats-server.
@@ -67,6 +68,15 @@ public record TlsSettings(
         REQUIRED,
         /** The certificate also identifies the user. */
         IS_LOGIN
+    }
+
+    /** The names of all PEM files. */
+    public List<String> files() {
+        return Stream.concat(
+                        certificates.stream().flatMap(pair -> Stream.of(pair.certificate(), pair.key())),
+                        Stream.of(authorityFile))
+                .filter(file -> !file.isEmpty())
+                .toList();
     }
 
     public boolean isOn() {

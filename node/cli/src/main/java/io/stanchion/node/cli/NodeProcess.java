@@ -51,6 +51,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     static final int STATUS_REMOVED = 5;
 
     private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
+    private static final int SIGINT = 2;
     private static final int SIGTERM = 15;
     private static final long STOP_SECONDS_MAX = 60;
     private static final String FAILED = "STREAM: Failed to start: {}";
@@ -165,17 +166,16 @@ final class NodeProcess implements NodeSupervisor.Host {
     }
 
     private void listen() {
-        ProcessSignals.on("INT", number -> stopOnSignal(number, STATUS_STOPPED));
+        ProcessSignals signals = new ProcessSignals(endpointFile);
+        signals.on("INT", () -> stopOnSignal(SIGINT, STATUS_STOPPED));
         int terminated =
                 program == Program.NATS_STREAMING_SERVER ? ProcessSignals.STATUS_BASE + SIGTERM : STATUS_STOPPED;
-        ProcessSignals.on("TERM", number -> stopOnSignal(number, terminated));
-        if (System.getenv(ProcessSignals.FREES_USR2) != null) {
-            ProcessSignals.on("USR2", number -> becomeLameDuck());
-        }
-        ProcessSignals.on("HUP", number -> {
+        signals.on("TERM", () -> stopOnSignal(SIGTERM, terminated));
+        signals.on("USR2", this::becomeLameDuck);
+        signals.on("HUP", () -> {
             String unused = reload();
         });
-        ProcessSignals.on("USR1", number -> reopenLog());
+        signals.on("USR1", NodeProcess::reopenLog);
         Runtime.getRuntime().addShutdownHook(new Thread(this::awaitStop, "shutdown"));
     }
 

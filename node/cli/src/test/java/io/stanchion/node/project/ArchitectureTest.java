@@ -198,6 +198,22 @@ class ArchitectureTest {
             .should()
             .accessTargetWhere(DescribedPredicate.describe("it affects the whole JVM", ArchitectureTest::isJvmWide));
 
+    /** Windows has no modes, needs a privilege for symbolic links, and refuses to rename what is open. */
+    @ArchTest
+    static final ArchRule onlyThePlatformPackageKnowsTheOperatingSystem = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.stanchion.platform..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                    "java\\.nio\\.file\\.attribute\\.(Posix|Acl|Dos).*|com\\.sun\\.security\\.auth\\.module.*")
+            .orShould()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "it depends on the operating system",
+                    access -> Set.of("createSymbolicLink", "getPosixFilePermissions", "ATOMIC_MOVE")
+                            .contains(access.getName())))
+            .because("FileAccess and FileOperations also work on Windows");
+
     @ArchTest
     static final ArchRule log4jIsConfined = onlyIn("org.apache.logging..", "io.stanchion.node.cli..");
 

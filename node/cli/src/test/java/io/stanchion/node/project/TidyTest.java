@@ -45,6 +45,10 @@ class TidyTest {
                     "(?i)\\b(stocks|birth|heirs?|strangers?|doors?|patience|vitals|whereabouts|bequeath|folders?)\\b",
                     "(?!.*/TidyTest).*",
                     "use the standard term, as in the glossary of ARCHITECTURE.md"),
+            new Rule(
+                    "Path\\.of\\(\"/|\"os\\.name\"|FileChannel\\.open\\((directory|root),",
+                    "(?!chaos-tests/|.*/platform/).*/src/main/.*",
+                    "this fails on Windows: use io.stanchion.platform"),
             new Rule("@Disa" + "bled", ".*", "mend or delete the test"));
 
     @Test

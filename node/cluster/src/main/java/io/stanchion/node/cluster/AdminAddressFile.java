@@ -1,12 +1,11 @@
 package io.stanchion.node.cluster;
 
 import io.stanchion.node.config.PeerSecurity;
+import io.stanchion.platform.FileAccess;
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -33,16 +32,9 @@ public record AdminAddressFile(int port, String secret) {
     }
 
     void write(Path directory) throws IOException {
-        boolean isPosix =
-                directory.getFileSystem().supportedFileAttributeViews().contains("posix");
-        FileAttribute<?>[] forOwnerOnly = isPosix
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
-                : new FileAttribute<?>[0];
-        Path written = Files.createTempFile(directory, NAME, ".new", forOwnerOnly);
+        Path written = FileAccess.createPrivateTempFile(directory, NAME, ".new");
         Files.writeString(written, port + " " + secret + "\n");
-        Files.move(written, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+        FileOperations.rename(written, directory.resolve(NAME));
     }
 
     /** @throws IOException if the file does not exist, or this user may not read it */

@@ -106,7 +106,7 @@ public final class PeerTls {
         if (end.isBefore(now.plus(EXPIRY_NOTICE))) {
             log.warn(
                     "the certificate of this node for the other nodes, or one of its issuers, expires at {};"
-                            + " replace it in cert_file or ca_file, and reload this node",
+                            + " replace it in cert_file or ca_file",
                     end);
         }
     }

@@ -40,9 +40,7 @@ final class CipherFile {
             }
             out.force(true);
         }
-        try (FileChannel directory = FileChannel.open(root, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        DurableFile.syncDirectory(root);
     }
 
     /** For a directory with an identity. Writes nothing. */

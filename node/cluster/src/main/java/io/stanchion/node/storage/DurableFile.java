@@ -1,12 +1,11 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** Replaces small files atomically: after a crash a file has either its old or its new content. */
@@ -27,14 +26,12 @@ public final class DurableFile {
             }
             out.force(true);
         }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncDirectory(file.resolveSibling("."));
+        FileOperations.rename(next, file);
+        FileOperations.syncName(file);
     }
 
     /** Makes created, renamed and deleted files of this directory survive a crash. */
     public static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel open = FileChannel.open(directory, StandardOpenOption.READ)) {
-            open.force(true);
-        }
+        FileOperations.syncDirectory(directory);
     }
 }

@@ -1,6 +1,8 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.node.config.io.IoErrors;
+import io.stanchion.platform.FileAccess;
+import io.stanchion.platform.Platform;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -31,7 +33,6 @@ public final class MemoryStore implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MemoryStore.class);
     private static final String PREFIX = "stanchion-memory-";
     private static final String LOCK = ".lock";
-    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final long FREE_MIN_BYTES = 512L << 20;
 
     /**
@@ -49,7 +50,7 @@ public final class MemoryStore implements AutoCloseable {
     }
 
     public static MemoryStore create() throws IOException {
-        return create(hasFreeSpace(SHARED_MEMORY) ? SHARED_MEMORY : temporary());
+        return create(Platform.sharedMemory().filter(MemoryStore::hasFreeSpace).orElseGet(MemoryStore::temporary));
     }
 
     private static Path temporary() {
@@ -78,7 +79,7 @@ public final class MemoryStore implements AutoCloseable {
 
     /** The directory of another process on this machine; empty if it has none. */
     public static Optional<Path> of(long pid) {
-        return Stream.of(SHARED_MEMORY, temporary())
+        return Stream.concat(Platform.sharedMemory().stream(), Stream.of(temporary()))
                 .flatMap(base -> directoriesIn(base, prefixOf(pid)))
                 .findFirst();
     }
@@ -102,7 +103,7 @@ public final class MemoryStore implements AutoCloseable {
             lockFile.close();
             return null;
         }
-        Path directory = Files.createDirectory(base.resolve(name), PrivateDirectory.forOwnerOnly(base));
+        Path directory = FileAccess.createNewPrivateDirectory(base.resolve(name));
         log.debug("memory store in {}", directory);
         return new MemoryStore(directory, lockFile);
     }

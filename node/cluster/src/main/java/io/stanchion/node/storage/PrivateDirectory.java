@@ -1,16 +1,12 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.node.config.io.IoErrors;
+import io.stanchion.platform.FileAccess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Collections;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -19,10 +15,6 @@ import org.slf4j.LoggerFactory;
 /** Keeps the other users of this machine out of directories with messages. The mode of a directory protects all files below it. */
 public final class PrivateDirectory {
     private static final Logger log = LoggerFactory.getLogger(PrivateDirectory.class);
-    private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
-    private static final Set<PosixFilePermission> OTHERS = PosixFilePermissions.fromString("------rwx");
-    private static final Set<PosixFilePermission> OWNER_AND_GROUP = PosixFilePermissions.fromString("rwxr-x---");
-    private static final int STICKY_BIT = 1 << 9;
 
     private PrivateDirectory() {}
 
@@ -33,7 +25,7 @@ public final class PrivateDirectory {
             Files.createDirectories(parent);
         }
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory, forOwnerOnly(directory));
+            FileAccess.createPrivateDirectory(directory);
         }
     }
 
@@ -45,7 +37,7 @@ public final class PrivateDirectory {
      * @param isOwn whether a file with this name belongs to this program
      */
     public static void restrict(Path directory, Predicate<String> isOwn) throws IOException {
-        if (!hasModes(directory) || Collections.disjoint(Files.getPosixFilePermissions(directory), OTHERS)) {
+        if (!FileAccess.isOpenToAll(directory)) {
             return;
         }
         if (isShared(directory) || !holdsOnly(directory, isOwn)) {
@@ -53,7 +45,7 @@ public final class PrivateDirectory {
             return;
         }
         try {
-            Files.setPosixFilePermissions(directory, OWNER);
+            FileAccess.makePrivate(directory);
         } catch (FileSystemException e) {
             log.info("other users can enter {}, and this user cannot change its mode: {}", directory, IoErrors.of(e));
         }
@@ -61,7 +53,7 @@ public final class PrivateDirectory {
 
     private static boolean isShared(Path directory) throws IOException {
         File home = new File(System.getProperty("user.home"));
-        return ((int) Files.getAttribute(directory, "unix:mode") & STICKY_BIT) != 0
+        return FileAccess.isSticky(directory)
                 || directory.toRealPath().toString().equals(home.getCanonicalPath());
     }
 
@@ -74,21 +66,7 @@ public final class PrivateDirectory {
     /** Creates a subdirectory that the group can read, unless it exists. So the mode of the parent decides whether the group has access. */
     public static void createChild(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory, withMode(directory, OWNER_AND_GROUP));
+            Files.createDirectories(directory, FileAccess.mode(directory, "rwxr-x---"));
         }
-    }
-
-    static FileAttribute<?>[] forOwnerOnly(Path path) {
-        return withMode(path, OWNER);
-    }
-
-    private static FileAttribute<?>[] withMode(Path path, Set<PosixFilePermission> mode) {
-        return hasModes(path)
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(mode)}
-                : new FileAttribute<?>[0];
-    }
-
-    private static boolean hasModes(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 }

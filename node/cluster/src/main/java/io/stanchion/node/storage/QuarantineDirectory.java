@@ -1,11 +1,11 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -112,12 +112,12 @@ public final class QuarantineDirectory {
         Files.createDirectories(directory);
         for (String part : parts) {
             if (Files.exists(root.resolve(part))) {
-                Files.move(root.resolve(part), directory.resolve(part), StandardCopyOption.ATOMIC_MOVE);
+                FileOperations.rename(root.resolve(part), directory.resolve(part));
             }
         }
         DurableFile.syncDirectory(directory);
         DurableFile.syncDirectory(root);
-        Files.move(root.resolve(MARK), directory.resolve(REASON), StandardCopyOption.ATOMIC_MOVE);
+        FileOperations.rename(root.resolve(MARK), directory.resolve(REASON));
         DurableFile.syncDirectory(root);
         log.warn("the data that can't be trusted is in {} now; nothing reads it, and it may be deleted", directory);
         deleteOldest();

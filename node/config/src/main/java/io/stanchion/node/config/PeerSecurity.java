@@ -66,6 +66,16 @@ public final class PeerSecurity {
                         : SharedSecret.identity(secret.value(), clusterId));
     }
 
+    /** The names of the PEM files; none with a secret. */
+    public List<String> files() {
+        return certificates == null
+                ? List.of()
+                : List.of(
+                        certificates.certificate().file(),
+                        certificates.key().file(),
+                        certificates.authority().file());
+    }
+
     /** For {@link NodeContact}. */
     void writeTo(DataOutput out) throws IOException {
         out.writeUTF(clusterId);

@@ -17,6 +17,7 @@ import io.stanchion.node.monitor.Pages;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.server.certificate.CertificateReloader;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.server.lifecycle.DrainDeadline;
 import io.stanchion.node.server.lifecycle.GracefulShutdown;
@@ -50,6 +51,7 @@ public final class StanchionNode implements AutoCloseable {
     private final NodeStorage storage;
     private final ClusterLinks links;
     private final ScheduledExecutorService timers;
+    private final CertificateReloader certificates;
     private final LocalReplica replica;
     private final ClusterMember member;
     private final ClientServices clients;
@@ -91,6 +93,7 @@ public final class StanchionNode implements AutoCloseable {
         this.closeStack = closeStack;
         this.storage = NodeStorage.open(config, closeStack);
         this.timers = newTimers(closeStack);
+        this.certificates = closeStack.add("certificates", new CertificateReloader(config));
         Accounts accounts = new Accounts(config.accounts().system());
         ReplicaEvents reports = new ReplicaEvents();
         this.links = new ClusterLinks(config, accounts, storage.data().incarnation());
@@ -165,6 +168,7 @@ public final class StanchionNode implements AutoCloseable {
         closeStack.add("log", replica.log()).start();
         closeStack.add("peers", links);
         clients.start();
+        certificates.start(clients.gateway(), links);
         serveOperators();
         closeStack.add(LEADERSHIP_TRANSFER, this::transferLeadership);
 
@@ -259,7 +263,7 @@ public final class StanchionNode implements AutoCloseable {
 
     /** Reloads this node's certificates or shared secret. Connections to other nodes stay open; any thread. */
     public void renewCertificates(NodeConfig changed) throws IOException {
-        links.renewCertificates(changed);
+        certificates.reconfigure(links, changed);
     }
 
     /** Applies the settings that can change while clients are connected. Any thread. */

@@ -11,6 +11,7 @@ import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectoryLock;
 import io.stanchion.node.storage.DurableFile;
 import io.stanchion.node.storage.PrivateDirectory;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.DatabaseCopy;
@@ -21,7 +22,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -203,10 +203,10 @@ public final class BackupRestorer {
                     .toList();
         }
         for (Path part : parts) {
-            Files.move(part, root.resolve(part.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(part, root.resolve(part.getFileName()));
         }
         DurableFile.syncDirectory(root);
-        Files.move(work.resolve(IDENTITY), root.resolve(IDENTITY), StandardCopyOption.ATOMIC_MOVE);
+        FileOperations.rename(work.resolve(IDENTITY), root.resolve(IDENTITY));
         DurableFile.syncDirectory(root);
         Directories.delete(work);
     }

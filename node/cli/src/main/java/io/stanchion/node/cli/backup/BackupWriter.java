@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.backup;
 
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.proto.peer.CheckpointChunk;
 import io.stanchion.proto.peer.CheckpointEnd;
 import io.stanchion.proto.peer.CheckpointFile;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -72,11 +72,7 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
             out.force(true);
             out.close();
             StoredFile stored = stored(announced, Sha256.hex(digest.digest()));
-            Files.move(
-                    path,
-                    directory.file(stored.sha256()),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            FileOperations.rename(path, directory.file(stored.sha256()));
             return stored;
         }
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.backup;
 
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ final class TempDatabase implements AutoCloseable {
     TempDatabase(BackupDirectory dir, List<StoredFile> files) throws IOException {
         directory = Files.createTempDirectory("stanchion-backup-");
         for (StoredFile file : files) {
-            Files.createSymbolicLink(
+            FileOperations.link(
                     directory.resolve(file.name()), dir.file(file.sha256()).toRealPath());
         }
     }
@@ -27,7 +28,7 @@ final class TempDatabase implements AutoCloseable {
         directory = Files.createTempDirectory("stanchion-database-");
         try (Stream<Path> files = Files.list(database.toRealPath())) {
             for (Path file : files.filter(each -> !isOfProcess(each)).toList()) {
-                Files.createSymbolicLink(directory.resolve(file.getFileName()), file);
+                FileOperations.link(directory.resolve(file.getFileName()), file);
             }
         }
     }

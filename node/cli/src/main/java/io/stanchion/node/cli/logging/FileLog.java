@@ -1,6 +1,8 @@
 package io.stanchion.node.cli.logging;
 
 import io.stanchion.node.config.NodeConfig.LogFile;
+import io.stanchion.platform.FileAccess;
+import io.stanchion.platform.FileOperations;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -8,8 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -104,13 +104,7 @@ final class FileLog extends AbstractAppender {
      */
     static void touch(Path file) throws IOException {
         Set<StandardOpenOption> forLines = Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        boolean knowsModes = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-        FileAttribute<?>[] attributes = knowsModes
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"))
-                }
-                : new FileAttribute<?>[0];
-        FileChannel.open(file, forLines, attributes).close();
+        FileChannel.open(file, forLines, FileAccess.mode(file, "rw-r-----")).close();
     }
 
     private void close() throws IOException {
@@ -126,7 +120,7 @@ final class FileLog extends AbstractAppender {
                 .format(LocalDateTime.now(ZoneId.systemDefault()));
         Path backup = path.resolveSibling(path.getFileName() + "." + time);
         close();
-        Files.move(path, backup);
+        FileOperations.rename(path, backup);
         open();
         write(layout.line(event, "Rotated log, backup saved as \"" + backup + "\"")
                 .getBytes(StandardCharsets.UTF_8));

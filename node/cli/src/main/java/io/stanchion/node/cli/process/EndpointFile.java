@@ -1,16 +1,17 @@
 package io.stanchion.node.cli.process;
 
 import io.stanchion.node.config.NodeContact;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.store.Directories;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ public final class EndpointFile implements AutoCloseable {
             try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(next))) {
                 endpoint.writeTo(out);
             }
-            Files.move(next, target.endpointFile(), StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(next, target.endpointFile());
             published = endpoint;
             scheduleCheck(endpoint);
         } catch (IOException e) {
@@ -112,10 +113,18 @@ public final class EndpointFile implements AutoCloseable {
         }
     }
 
+    /** Empty while there is no file. */
+    synchronized Optional<RuntimeDirectory> directory() {
+        return Optional.ofNullable(directory);
+    }
+
     /** Deletes the file and its directory. */
     @Override
     public synchronized void close() {
-        try (FileChannel released = lock) {
+        try {
+            if (lock != null) {
+                lock.close(); // first, because Windows cannot delete a directory with an open file
+            }
             if (directory != null) {
                 Directories.delete(directory.path());
             }

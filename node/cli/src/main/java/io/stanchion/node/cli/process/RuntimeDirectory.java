@@ -1,17 +1,17 @@
 package io.stanchion.node.cli.process;
 
+import io.stanchion.platform.FileAccess;
+import io.stanchion.platform.Platform;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +40,7 @@ public record RuntimeDirectory(Path path, long pid) {
         for (Path base : bases().filter(trusted::owns).toList()) {
             try {
                 return new RuntimeDirectory(
-                        Files.createTempDirectory(base, OWN_PREFIX),
+                        FileAccess.createPrivateTempDirectory(base, OWN_PREFIX),
                         ProcessHandle.current().pid());
             } catch (IOException e) {
                 failure.addSuppressed(e);
@@ -54,7 +54,9 @@ public record RuntimeDirectory(Path path, long pid) {
      * descriptor of a file releases the POSIX locks that the process holds on that file.
      */
     public static List<RuntimeDirectory> ofOtherProcesses() {
-        Stream<Path> ofAllUsers = list(Path.of("/run/user")).flatMap(RuntimeDirectory::realPath);
+        Stream<Path> ofAllUsers = Platform.userRuntimeRoot().stream()
+                .flatMap(RuntimeDirectory::list)
+                .flatMap(RuntimeDirectory::realPath);
         return Stream.concat(bases(), ofAllUsers)
                 .distinct()
                 .flatMap(RuntimeDirectory::list)
@@ -65,15 +67,7 @@ public record RuntimeDirectory(Path path, long pid) {
 
     /** In order of preference. File systems in memory come first, because the endpoint file contains the secret of the cluster. */
     private static Stream<Path> bases() {
-        return Stream.of(
-                        "/run/stanchion",
-                        System.getenv("XDG_RUNTIME_DIR"),
-                        "/dev/shm",
-                        "/tmp",
-                        System.getProperty("java.io.tmpdir"))
-                .filter(name -> name != null && name.startsWith("/"))
-                .map(Path::of)
-                .flatMap(RuntimeDirectory::realPath);
+        return Platform.runtimeDirectories().stream().flatMap(RuntimeDirectory::realPath);
     }
 
     private static Stream<Path> realPath(Path base) {
@@ -108,10 +102,7 @@ public record RuntimeDirectory(Path path, long pid) {
             return false;
         }
         try {
-            PosixFileAttributes attributes =
-                    Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-            return attributes.isDirectory()
-                    && PosixFilePermissions.toString(attributes.permissions()).equals("rwx------");
+            return FileAccess.isPrivateDirectory(path);
         } catch (IOException e) {
             return false; // deleted meanwhile
         }
@@ -124,7 +115,7 @@ public record RuntimeDirectory(Path path, long pid) {
      */
     public Optional<Endpoint> read() throws IOException {
         try {
-            if (!Files.readAttributes(endpointFile(), PosixFileAttributes.class).isRegularFile() || !isLocked()) {
+            if (!Files.readAttributes(endpointFile(), BasicFileAttributes.class).isRegularFile() || !isLocked()) {
                 return Optional.empty();
             }
             try (DataInputStream in = new DataInputStream(Files.newInputStream(endpointFile()))) {
@@ -151,6 +142,11 @@ public record RuntimeDirectory(Path path, long pid) {
 
     Path endpointFile() {
         return path.resolve("endpoint");
+    }
+
+    /** See {@link SignalFiles}. */
+    Path signalFile(String signal) {
+        return path.resolve("signal-" + signal);
     }
 
     Path lockFile() {

@@ -1,9 +1,11 @@
 package io.stanchion.node.cli.process;
 
+import io.stanchion.platform.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -16,6 +18,8 @@ public final class SignalSender {
             "reopen", "USR1",
             "ldm", "USR2",
             "reload", "HUP");
+
+    private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(10);
 
     private SignalSender() {}
 
@@ -34,22 +38,47 @@ public final class SignalSender {
                     "unknown signal \"" + command + "\"; there are stop, quit, term, reopen, reload and ldm");
         }
         long pid = equals < 0 ? onlyOne(main) : read(text.substring(equals + 1));
-        Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(pid))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        if (kill.waitFor() != 0) {
+        boolean isSent = Platform.hasSignals() ? kill(signal, pid) : sendAsFile(signal, pid);
+        if (!isSent) {
             throw new IOException("cannot signal process " + pid + ": it does not exist, or belongs to another user");
         }
     }
 
-    private static long onlyOne(Class<?> main) throws IOException {
-        List<Long> running = ProcessHandle.allProcesses()
+    private static boolean kill(String signal, long pid) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(pid))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        return kill.waitFor() == 0;
+    }
+
+    private static boolean sendAsFile(String signal, long pid) throws IOException, InterruptedException {
+        if (signal.equals("KILL")) {
+            return ProcessHandle.of(pid).map(ProcessHandle::destroyForcibly).orElse(false);
+        }
+        for (RuntimeDirectory receiver : SignalFiles.receivers()) {
+            if (receiver.pid() == pid) {
+                SignalFiles.send(receiver, signal, RECEIVE_TIMEOUT);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static List<Long> servers(Class<?> main) throws IOException {
+        if (!Platform.hasSignals()) {
+            return SignalFiles.receivers().stream().map(RuntimeDirectory::pid).toList();
+        }
+        return ProcessHandle.allProcesses()
                 .filter(process -> process.pid() != ProcessHandle.current().pid())
                 .filter(process ->
                         isServer(process.info().arguments().map(List::of).orElse(List.of()), main))
                 .map(ProcessHandle::pid)
                 .toList();
+    }
+
+    private static long onlyOne(Class<?> main) throws IOException {
+        List<Long> running = servers(main);
         if (running.isEmpty()) {
             throw new IOException("no server processes running");
         } else if (running.size() > 1) {

@@ -1,7 +1,7 @@
 package io.stanchion.node.cli.process;
 
+import io.stanchion.platform.Users;
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The users whose files may tell a command where its node is. Any user can write a file that looks like an endpoint file. */
 public final class TrustedUsers {
-    /** The user of the systemd unit. */
-    private static final String SERVICE_USER = "stanchion";
-
     private final Set<UserPrincipal> users = new HashSet<>();
 
     private TrustedUsers() {}
@@ -23,17 +20,15 @@ public final class TrustedUsers {
     /** Root and the user of this process. */
     static TrustedUsers ofNode() {
         TrustedUsers trusted = new TrustedUsers();
-        lookUp("root").ifPresent(trusted.users::add);
-        lookUp(System.getProperty("user.name")).ifPresent(trusted.users::add);
-        // In a container, the user often has no name.
-        ownerOf(Path.of("/proc/self")).ifPresent(trusted.users::add);
+        trusted.users.addAll(Users.administrators());
+        trusted.users.addAll(Users.current());
         return trusted;
     }
 
-    /** Root, the user of this process, the user of the systemd unit, and the owner of the configuration file if one is named. */
+    /** Root, the user of this process, the user of the service, and the owner of the configuration file if one is named. */
     public static TrustedUsers ofCommand(@Nullable String configFile) {
         TrustedUsers trusted = ofNode();
-        lookUp(SERVICE_USER).ifPresent(trusted.users::add);
+        Users.service().ifPresent(trusted.users::add);
         if (configFile != null) {
             ownerOf(Path.of(configFile)).ifPresent(trusted.users::add);
         }
@@ -43,15 +38,6 @@ public final class TrustedUsers {
     /** Whether a trusted user owns this file. For a symbolic link, the owner of the link counts. */
     public boolean owns(Path file) {
         return ownerOf(file, LinkOption.NOFOLLOW_LINKS).filter(users::contains).isPresent();
-    }
-
-    private static Optional<UserPrincipal> lookUp(String user) {
-        try {
-            return Optional.of(
-                    FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(user));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
     }
 
     private static Optional<UserPrincipal> ownerOf(Path file, LinkOption... options) {

@@ -1,12 +1,12 @@
 package io.stanchion.node.cli.training;
 
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,7 +33,7 @@ public final class StartupCache {
             if (training.waitFor() != 0 || !Files.exists(recorded)) {
                 throw new IOException("the training run failed:\n" + output.strip());
             }
-            Files.move(recorded, file, StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(recorded, file);
         } finally {
             try (Stream<Path> files = Files.walk(work)) {
                 for (Path leftover : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -1,18 +1,13 @@
 package io.stanchion.node.monitor.page;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import java.io.IOException;
+import io.stanchion.platform.Platform;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** Resources that this process uses. */
 public final class ProcessStats {
-    private static final Path STATUS = Path.of("/proc/self/status");
-    private static final String RESIDENT = "VmRSS:";
-    private static final int KIB = 1024;
     private static final double PERCENT = 100;
 
     private ProcessStats() {}
@@ -63,16 +58,7 @@ public final class ProcessStats {
 
     /** Resident memory, native memory included; only the heap if the operating system does not report it. */
     public static long residentBytes() {
-        try {
-            for (String line : Files.readAllLines(STATUS)) {
-                if (line.startsWith(RESIDENT)) {
-                    return Long.parseLong(line.replaceAll("[^0-9]", "")) * KIB;
-                }
-            }
-        } catch (IOException e) {
-            // /proc exists on Linux only
-        }
-        return Runtime.getRuntime().totalMemory();
+        return Platform.residentBytes().orElseGet(Runtime.getRuntime()::totalMemory);
     }
 
     /** Recent CPU usage; 100 is one core. */

@@ -1,0 +1,83 @@
+package io.stanchion.node.server.certificate;
+
+import io.stanchion.gateway.connection.ClientPort;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.task.PeriodicTask;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Polls the certificate, key and CA files of all ports, and reloads those that have changed. It never reads the configuration file, which
+ * an operator may be editing. It has a thread of its own, because a mounted secret can block. Thread-safe.
+ */
+public final class CertificateReloader implements AutoCloseable {
+    private static final long POLL_MILLIS = 1_000;
+
+    private final WatchedFiles clientFiles;
+    private final WatchedFiles webSocketFiles;
+    private final WatchedFiles peerFiles;
+    private final ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "certificate-reloader");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** Names the current files for the other nodes. Guarded by this. */
+    private NodeConfig peerConfig;
+
+    /** Create it before the ports load their files. */
+    public CertificateReloader(NodeConfig config) {
+        this.peerConfig = config;
+        this.clientFiles = new WatchedFiles("tls", config.gateway().tls().files());
+        this.webSocketFiles = new WatchedFiles(
+                "websocket.tls", config.gateway().webSocket().tls().files());
+        this.peerFiles = new WatchedFiles(
+                "streaming.cluster.tls", config.cluster().security().files());
+    }
+
+    /** Starts polling. */
+    public void start(NatsServer gateway, ClusterLinks links) {
+        Runnable poll = () -> {
+            poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
+            poll(webSocketFiles, gateway.clientPort(ConnectionType.WEBSOCKET));
+            pollPeerFiles(links);
+        };
+        var unused = poller.scheduleWithFixedDelay(
+                new PeriodicTask("reloading certificates", poll), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static void poll(WatchedFiles files, ClientPort port) {
+        ServerTls tls = port.tls();
+        files.poll(tls == null ? List.of() : tls.settings().files(), port::reloadTls);
+    }
+
+    private synchronized void pollPeerFiles(ClusterLinks links) {
+        NodeConfig config = peerConfig;
+        peerFiles.poll(config.cluster().security().files(), () -> links.renewCertificates(config));
+    }
+
+    /**
+     * Applies the secret or the certificates of a reloaded configuration to the links, and polls its files from now on.
+     *
+     * @throws IOException if they are unusable; then nothing changes
+     */
+    public synchronized void reconfigure(ClusterLinks links, NodeConfig changed) throws IOException {
+        links.renewCertificates(changed);
+        if (changed.cluster().security().isOn() == links.tls().isOn()) { // only a restart turns TLS on or off
+            peerConfig = changed;
+        }
+    }
+
+    /** Does not interrupt a reload in progress, which would log an unreadable file. */
+    @Override
+    public void close() {
+        poller.shutdown();
+    }
+}
