@@ -72,6 +72,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <mariadb.version>3.5.6</mariadb.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <jimfs.version>1.3.1</jimfs.version>
     <archunit.version>1.5.0</archunit.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -322,6 +323,18 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.jimfs</groupId>
+        <artifactId>jimfs</artifactId>
+        <version>${jimfs.version}</version>
+        <exclusions>
+          <!-- A test library must not decide the version in the archive, which gRPC does. -->
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
     </dependencies>
   </dependencyManagement>
