@@ -53,6 +53,30 @@ public final class Platform {
         return IS_WINDOWS ? Optional.empty() : Optional.of(Path.of("/run/user"));
     }
 
+    /** A text that changes whenever the machine starts. Only Linux has one. */
+    public static Optional<String> bootId() {
+        return kernelValue("random/boot_id");
+    }
+
+    /** The name of this machine, without a DNS lookup. Only Linux reports it so. */
+    public static Optional<String> hostName() {
+        return kernelValue("hostname");
+    }
+
+    private static Optional<String> kernelValue(String name) {
+        try {
+            return Files.readAllLines(Path.of("/proc/sys/kernel", name)).stream()
+                    .findFirst();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The sockets at which a local syslog daemon may listen. They may not exist. */
+    public static List<String> syslogSockets() {
+        return List.of("/dev/log", "/var/run/syslog", "/var/run/log");
+    }
+
     /** The resident memory of this process in bytes. Only Linux reports it. */
     public static OptionalLong residentBytes() {
         if (IS_WINDOWS) {

@@ -90,8 +90,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                 trace,
                 mayDeliver,
                 settings.effectsMax());
-        this.groupPrefetcher =
-                new GroupPrefetcher(buffers, new DeliveryPage(ports.reader()), runner, counters, trace);
+        this.groupPrefetcher = new GroupPrefetcher(buffers, new DeliveryPage(ports.reader()), runner, counters, trace);
         groupPrefetcher.setEnabled(settings.queueGroupPrefetch());
     }
 

@@ -55,6 +55,12 @@ sealed interface ProposalItem {
     /** The work was refused and will never be done. */
     void refuse(Refusal reason);
 
+    private static Refusal.Code refusalOf(Publication publication, Admission admission) {
+        ByteBuf data = publication.largeData();
+        return admission.refusalOf(
+                publication.channel(), publication.recordBytes() + (data == null ? 0 : data.readableBytes()));
+    }
+
     /** @param upload null unless the data of the message precedes it in {@link Chunk}s */
     record Publish(
             Publication publication,
@@ -101,7 +107,7 @@ sealed interface ProposalItem {
 
         @Override
         public Refusal.Code refusalBy(Admission admission) {
-            return admission.refusalOf(publication.channel(), publication.recordBytes());
+            return refusalOf(publication, admission);
         }
 
         @Override
@@ -138,6 +144,11 @@ sealed interface ProposalItem {
         @Override
         public String publisher() {
             return publication.publisher();
+        }
+
+        @Override
+        public Refusal.Code refusalBy(Admission admission) {
+            return refusalOf(publication, admission);
         }
 
         @Override

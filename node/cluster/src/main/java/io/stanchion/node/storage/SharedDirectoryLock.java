@@ -1,6 +1,7 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.node.config.io.IoErrors;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -128,7 +129,7 @@ public final class SharedDirectoryLock implements StoreLock {
                 Files.deleteIfExists(copy);
                 continue;
             }
-            Files.move(copy, segment.path(), StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(copy, segment.path());
             DurableFile.syncDirectory(segment.path().resolveSibling("."));
         }
     }

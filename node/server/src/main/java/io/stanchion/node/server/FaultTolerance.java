@@ -70,7 +70,8 @@ final class FaultTolerance {
         NodeInfo nodeInfo = ComponentConfigs.nodeInfo(config, gateway, serverId);
         NodeInfo.Monitor monitor = new NodeInfo.Monitor(
                 new NodeInfo.Address(config.monitor().host(), config.monitor().port()),
-                config.monitor().secure());
+                config.monitor().secure(),
+                config.monitor().basePath());
         StandbyView view = new StandbyView(waiting, gateway, config.admin(), nodeInfo.start());
         standbyMonitor.add(
                 STANDBY_MONITOR,

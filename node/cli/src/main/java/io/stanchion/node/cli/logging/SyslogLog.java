@@ -4,16 +4,16 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.config.SyslogConfig;
+import io.stanchion.platform.Platform;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -214,13 +214,11 @@ final class SyslogLog extends AbstractAppender {
         terminal.flush();
     }
 
-    /** Linux has the name in a file. Java would also resolve it, which can be slow or fail. */
+    /** Java would also resolve the name, which can be slow or fail. */
     private static String hostName() {
         try {
-            Path name = Path.of("/proc/sys/kernel/hostname");
-            return Files.exists(name)
-                    ? Files.readAllLines(name).get(0)
-                    : InetAddress.getLocalHost().getHostName();
+            Optional<String> name = Platform.hostName();
+            return name.isPresent() ? name.get() : InetAddress.getLocalHost().getHostName();
         } catch (IOException e) {
             return "localhost";
         }

@@ -19,6 +19,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.net.Transport;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.node.config.SyslogConfig;
+import io.stanchion.platform.Platform;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * thread; its calls block for a few seconds at most.
  */
 final class SyslogSocket implements AutoCloseable {
-    private static final List<String> LOCAL_PATHS = List.of("/dev/log", "/var/run/syslog", "/var/run/log");
+    private static final List<String> LOCAL_PATHS = Platform.syslogSockets();
     private static final int TIMEOUT_MILLIS = 2_000;
 
     private final SyslogConfig config;

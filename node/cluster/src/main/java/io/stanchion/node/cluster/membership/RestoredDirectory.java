@@ -9,13 +9,13 @@ import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectoryLock;
 import io.stanchion.node.storage.DurableFile;
 import io.stanchion.node.storage.PrivateDirectory;
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -129,10 +129,10 @@ public final class RestoredDirectory {
                     .toList();
         }
         for (Path part : parts) {
-            Files.move(part, root.resolve(part.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(part, root.resolve(part.getFileName()));
         }
         DurableFile.syncDirectory(root);
-        Files.move(work.resolve(IDENTITY), root.resolve(IDENTITY), StandardCopyOption.ATOMIC_MOVE);
+        FileOperations.rename(work.resolve(IDENTITY), root.resolve(IDENTITY));
         DurableFile.syncDirectory(root);
         Directories.delete(work);
     }

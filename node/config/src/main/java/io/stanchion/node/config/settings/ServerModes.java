@@ -46,7 +46,8 @@ public final class ServerModes {
 
     /** Whether this setting of nats-streaming-server can prevent the start in combination with other settings. */
     public static boolean mayRefuse(Setting<?> setting) {
-        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, NATS_CLUSTER_ADVERTISE).contains(setting);
+        return List.of(NATS_CLUSTER, ROUTES, NATS_CLUSTER_LISTEN, NATS_CLUSTER_ADVERTISE)
+                .contains(setting);
     }
 
     /** Sets the defaults that depend on the name of this program or on other values. */
@@ -129,7 +130,10 @@ public final class ServerModes {
     /** Sample configurations and images set a route port even if there are no other servers. */
     private void checkListener(Setting<ConfigValue> setting, String key) {
         ConfigValue value = values.find(setting);
-        if (value != null && !FeaturePredicate.isOff(value) && !FaultToleranceSettings.usesRoutes(values) && !ClusterSettings.isAutoConfigured(values)) {
+        if (value != null
+                && !FeaturePredicate.isOff(value)
+                && !FaultToleranceSettings.usesRoutes(values)
+                && !ClusterSettings.isAutoConfigured(values)) {
             errors.warn(
                     values.locationOf(setting),
                     key

@@ -4,6 +4,7 @@ import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.DirectoryLock;
 import io.stanchion.node.storage.MemoryStore;
 import io.stanchion.node.storage.PrivateDirectory;
+import io.stanchion.platform.Platform;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class CacheDirectory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CacheDirectory.class);
     private static final String STAMP = "stamp";
-    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final String BOOT_ID = Platform.bootId().orElse("");
 
     private final Path root;
     private final @Nullable MemoryStore temporary;
@@ -61,12 +62,12 @@ final class CacheDirectory implements AutoCloseable {
     }
 
     /** Whether this is the cache that has written the database with this origin, and is intact. */
-    boolean isCacheOf(long origin) throws IOException {
-        return Files.isReadable(BOOT_ID) && foundStamp.equals(stampOf(origin));
+    boolean isCacheOf(long origin) {
+        return !BOOT_ID.isEmpty() && foundStamp.equals(stampOf(origin));
     }
 
     void stamp(long origin) throws IOException {
-        if (temporary == null && Files.isReadable(BOOT_ID)) {
+        if (temporary == null && !BOOT_ID.isEmpty()) {
             Files.writeString(root.resolve(STAMP), stampOf(origin));
         }
     }
@@ -76,8 +77,8 @@ final class CacheDirectory implements AutoCloseable {
         Files.deleteIfExists(root.resolve(STAMP));
     }
 
-    private static String stampOf(long origin) throws IOException {
-        return origin + " " + Files.readAllLines(BOOT_ID).get(0);
+    private static String stampOf(long origin) {
+        return origin + " " + BOOT_ID;
     }
 
     void clear() throws IOException {
