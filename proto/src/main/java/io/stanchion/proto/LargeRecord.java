@@ -24,6 +24,7 @@ public record LargeRecord(long dataId, int dataBytes, ByteString reply) {
     /** The IDs of chunked data begin here, above those of all channels. */
     public static final long DATA_ID_MIN = 1L << 62;
 
+    private static final long DATA_ID_MAX = DATA_ID_MIN + (1L << 48);
     private static final byte MARK = 7;
     private static final int HEAD_BYTES = 1 + Long.BYTES + Integer.BYTES;
     private static final byte DATA_TAG = 4 << 3 | 2;
@@ -35,7 +36,11 @@ public record LargeRecord(long dataId, int dataBytes, ByteString reply) {
         }
         ByteBuffer head = record.substring(1, HEAD_BYTES).asReadOnlyByteBuffer();
         LargeRecord parsed = new LargeRecord(head.getLong(), head.getInt(), record.substring(HEAD_BYTES));
-        return parsed.dataId >= DATA_ID_MIN ? parsed : null;
+        boolean isValid = parsed.dataId >= DATA_ID_MIN
+                && parsed.dataId <= DATA_ID_MAX
+                && parsed.dataBytes >= 0
+                && parsed.dataBytes <= DATA_BYTES_MAX;
+        return isValid ? parsed : null;
     }
 
     /** As {@link #tryParse}, for the first record of a run. */
