@@ -2,6 +2,7 @@ package io.stanchion.node.sql.mirror;
 
 import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.Schema;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 
 /**
@@ -11,7 +12,8 @@ import java.sql.SQLException;
  * @param isUnicode if not, only ASCII text is certain to be stored unchanged
  */
 public record DatabaseCapacity(long messageBytesMax, boolean isUnicode) {
-    private static final int NAME_LENGTH_MAX = 1_024;
+    /** The columns hold 1 024 characters. But PostgreSQL counts bytes in an index, and also in a column with the encoding SQL_ASCII. */
+    private static final int NAME_BYTES_MAX = 1_024;
 
     public static DatabaseCapacity of(SqlConnection connection) throws SQLException {
         String query = connection.source().dialect() == Dialect.POSTGRES
@@ -25,12 +27,14 @@ public record DatabaseCapacity(long messageBytesMax, boolean isUnicode) {
 
     /** Whether a text column can hold this name. PostgreSQL stores no NUL character. */
     public boolean canStore(String name) {
+        boolean isAscii = true;
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
             if (c == 0 || (c > 127 && !isUnicode)) {
                 return false;
             }
+            isAscii &= c <= 127;
         }
-        return name.length() <= NAME_LENGTH_MAX;
+        return (isAscii ? name.length() : name.getBytes(StandardCharsets.UTF_8).length) <= NAME_BYTES_MAX;
     }
 }

@@ -71,7 +71,8 @@ final class MirrorSession {
         if (!canStore && !hasWarnedOfName) {
             hasWarnedOfName = true;
             log.warn(
-                    "STREAM: sql: channels whose names {} cannot store are not mirrored; use the character set UTF-8",
+                    "STREAM: sql: channels whose names {} cannot store are not mirrored; use the character set UTF-8,"
+                            + " and names of at most 1024 bytes",
                     target.source());
         }
         return canStore;

@@ -1,0 +1,95 @@
+package io.stanchion.node.sql.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.Schema;
+import io.stanchion.node.sql.TestDatabase;
+import io.stanchion.node.sql.row.PayloadEncryption;
+import io.stanchion.node.sql.row.RowWriter;
+import io.stanchion.proto.command.OwnLimitsProto;
+import io.stanchion.proto.stan.MsgProto;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** One row that the database refuses, or one read that takes too long, would stop all later messages. */
+class MessageCopierIT {
+    private TestDatabase database;
+    private SqlConnection connection;
+
+    private DatabaseCapacity connect(Dialect dialect) throws Exception {
+        database = TestDatabase.create(dialect);
+        connection = SqlConnection.open(database.sqlSource(), 0);
+        new Schema(connection.source(), connection.jdbc()).create();
+        return DatabaseCapacity.of(connection);
+    }
+
+    @AfterEach
+    void disconnect() {
+        if (connection != null) {
+            connection.close();
+        }
+    }
+
+    /** Commits one transaction for a channel that is small on average, and returns how many messages were read. */
+    private int copy(String name, int messages, long messageBytes) throws Exception {
+        ByteString zeros = ByteString.copyFrom(new byte[(int) messageBytes]);
+        ByteString record = MsgProto.newBuilder().setData(zeros).build().toByteString();
+        AtomicInteger read = new AtomicInteger();
+        try (RowWriter rows = new RowWriter(connection.source(), connection.jdbc(), PayloadEncryption.NONE)) {
+            MessageCopier copier = new MessageCopier(connection, rows, (id, first, last, sink) -> {
+                for (long sequence = first; sequence <= last; sequence++) {
+                    read.incrementAndGet();
+                    sink.onMessage(sequence, sequence, record);
+                }
+            });
+            StoredChannel stored = new StoredChannel(1, name, 1, 0);
+            rows.putChannels(List.of(stored.row()));
+            copier.beginTransaction();
+            copier.copy(
+                    new ChannelChange(1, name, 1, messages, messages, OwnLimitsProto.getDefaultInstance(), Map.of()),
+                    stored);
+            rows.flush();
+            connection.commit();
+        }
+        return read.get();
+    }
+
+    @Test
+    void shouldReadNoMoreMessagesThanFitIntoTheTransaction() throws Exception {
+        connect(Dialect.POSTGRES);
+
+        assertThat(copy("orders", 1_000, 1 << 20)).isEqualTo(4);
+        assertThat(database.count("Messages")).isEqualTo(4);
+    }
+
+    @Test
+    void shouldStoreTheLargestMessageThatMariaDbIsSaidToHoldEvenIfEveryByteIsEscaped() throws Exception {
+        copy("orders", 1, connect(Dialect.MYSQL).messageBytesMax() - 100);
+
+        assertThat(database.count("Messages")).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldStoreTheLongestNameThatTheDatabaseIsSaidToHold(Dialect dialect) throws Exception {
+        DatabaseCapacity capacity = connect(dialect);
+        Random incompressible = new Random(1);
+        StringBuilder name = new StringBuilder();
+        while (capacity.canStore(name.toString())) {
+            name.append((char) (0x4E00 + incompressible.nextInt(0x5000)));
+        }
+
+        copy(name.substring(1), 1, 1);
+
+        assertThat(name.length()).isGreaterThan(300);
+        assertThat(database.count("Messages")).isOne();
+    }
+}
