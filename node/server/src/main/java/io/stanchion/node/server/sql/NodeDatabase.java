@@ -24,6 +24,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects a node to its SQL database, if it has one. With {@code sql_mirror} that is only the mirror. With {@code store: SQL} the node also
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #attach} in this order; any thread may call the other methods afterwards.
  */
 public final class NodeDatabase {
+    private static final Logger log = LoggerFactory.getLogger(NodeDatabase.class);
+
     private final NodeConfig config;
     private final NodeEvents events;
     private final CloseStack closeStack;
@@ -48,7 +52,7 @@ public final class NodeDatabase {
         this.closeStack = closeStack;
         source = config.sql().isOn() ? sourceOf(config) : null;
         store = source != null && config.store() == NodeConfig.Store.SQL
-                ? SqlStore.open(config, source, events::onRestart)
+                ? SqlStore.open(config, source, this::restart)
                 : null;
     }
 
@@ -84,6 +88,11 @@ public final class NodeDatabase {
                     LockWatcher.start(store, lost -> fail("lost the store lock", lost.getMessage())));
             store.prepareStore();
         }
+    }
+
+    private void restart(String reason) {
+        log.warn("STREAM: sql: this server stops serving, and starts again: {}", reason);
+        events.onRestart(reason);
     }
 
     private void fail(String what, @Nullable String reason) {
@@ -177,7 +186,7 @@ public final class NodeDatabase {
             if (store.isLoaded() && !hasCommitted) {
                 fail("the database cannot be the store", reason + "; stop other programs that write it");
             } else {
-                events.onRestart("the cache must be loaded again: " + reason);
+                restart("the cache must be loaded again: " + reason);
             }
         }
 
