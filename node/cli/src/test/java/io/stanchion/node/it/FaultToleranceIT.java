@@ -15,6 +15,8 @@ import io.stanchion.embedded.Stanchion;
 import io.stanchion.embedded.StanchionBuilder;
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -110,6 +112,18 @@ class FaultToleranceIT {
             assertThat(get(1, "/metrics").body()).contains("stanchion_ft_rivals 1", "FT_STANDBY");
             assertThat(directory.resolve("wrong").toFile().list()).containsExactly("ft-lock");
         }
+    }
+
+    @Test
+    void shouldNotBecomeActiveBesideAFrozenMember() throws Exception {
+        Stanchion starting;
+        try (ServerSocket frozen = new ServerSocket(port(0, 2), 0, InetAddress.getLoopbackAddress())) {
+            starting = start(member(1, "wrong", routes(1, 0)));
+
+            awaitPage(1, "/healthz", "waiting for the member at 127.0.0.1:" + frozen.getLocalPort());
+            assertThat(directory.resolve("wrong").toFile().list()).containsExactly("ft-lock");
+        }
+        starting.awaitReady(TIMEOUT);
     }
 
     @Test

@@ -65,6 +65,11 @@ public final class SharedDirectoryLock implements StoreLock {
         return new SharedDirectoryLock(root, ownerId, System::nanoTime);
     }
 
+    /** Whether a fault-tolerance group uses the directory, or has used it. */
+    public static boolean isShared(Path root) {
+        return Files.exists(root.resolve(LOCK_FILE));
+    }
+
     static boolean isOwn(String name) {
         return name.equals(LOCK_FILE) || name.equals(OWNER_FILE) || name.equals(SEGMENT_COPY);
     }

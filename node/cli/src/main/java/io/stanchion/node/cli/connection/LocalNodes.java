@@ -13,7 +13,11 @@ import io.stanchion.node.config.Program;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.storage.MemoryStore;
+import io.stanchion.node.storage.SharedDirectoryLock;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -41,6 +45,7 @@ final class LocalNodes {
             "no node runs on this machine; start one, or name a node elsewhere with --peer HOST:PORT";
 
     private static final long POLL_MILLIS = 100;
+    private static final int CONNECT_MILLIS_MAX = 1_000;
     private static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     /** A node that was started together with the command needs about this long to write its endpoint file. */
@@ -90,7 +95,21 @@ final class LocalNodes {
             if (start.filter(written::isBefore).isPresent()) {
                 throw new NoSuchFileException(directory + " has the port of an earlier start only");
             }
-            return AdminAddressFile.read(directory);
+            AdminAddressFile file = AdminAddressFile.read(directory);
+            if (SharedDirectoryLock.isShared(directory) && !isListening(file.port())) {
+                throw new NoSuchFileException(
+                        directory + " has the port of a member that has stopped, or runs elsewhere");
+            }
+            return file;
+        }
+
+        private static boolean isListening(int port) {
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), CONNECT_MILLIS_MAX);
+                return true;
+            } catch (IOException e) {
+                return false;
+            }
         }
 
         private static Path directoryOf(long pid, NodeContact contact, TrustedUsers trusted) throws IOException {
@@ -301,7 +320,7 @@ final class LocalNodes {
         if (askable.isEmpty() && !running.isEmpty()) {
             throw new IOException(
                     "the node on this machine cannot be asked: it is still starting (see /healthz), or this user must not read its"
-                            + " data directory");
+                            + " data directory; in a fault-tolerance group, use the machine of the active server");
         }
         return askable.isEmpty() ? choose(askable) : only(askable);
     }

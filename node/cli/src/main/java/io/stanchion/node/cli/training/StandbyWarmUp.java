@@ -36,7 +36,7 @@ public final class StandbyWarmUp {
         try (MutedThreads muted = MutedThreads.begin();
                 MemoryStore store = MemoryStore.create()) {
             for (int i = 0; i < STARTS; i++) {
-                runNode(store.directory());
+                runNode(store.directory().resolve(CLUSTER)); // where commands do not look for a node
             }
         } catch (IOException | InterruptedException | TimeoutException | RuntimeException e) {
             log.warn("STREAM: ft: the standby could not warm up, so a takeover will be slower: {}", e.toString());

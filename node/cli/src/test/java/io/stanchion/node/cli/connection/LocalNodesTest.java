@@ -10,9 +10,14 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.PeerSecurity;
 import io.stanchion.node.peer.PeerAddress;
+import io.stanchion.testkit.LoopbackPorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Which cluster an operator means who names no node. */
 class LocalNodesTest {
@@ -27,6 +32,10 @@ class LocalNodesTest {
     }
 
     private static Running running(long pid, String clusterId, List<Member> members, String listenHost) {
+        return running(pid, clusterId, members, listenHost, Path.of("/nowhere/data"));
+    }
+
+    private static Running running(long pid, String clusterId, List<Member> members, String listenHost, Path data) {
         NodeContact contact = new NodeContact(
                 clusterId,
                 members.get(0),
@@ -35,7 +44,7 @@ class LocalNodesTest {
                 listenHost,
                 PeerSecurity.NONE,
                 NodeConfig.Store.FILE,
-                Path.of("/nowhere/data"));
+                data);
         return Running.of(pid, contact, TrustedUsers.ofCommand(null));
     }
 
@@ -46,6 +55,19 @@ class LocalNodesTest {
         assertThat(found.addresses())
                 .containsExactly(new PeerAddress("", "10.0.0.1", 6222), new PeerAddress("", "127.0.0.1", 7222));
         assertThat(found.how()).contains("node a of orders (process 7, 10.0.0.1:6222)");
+    }
+
+    @Test
+    void shouldWaitForTheTakeoverInsteadOfAskingADeadMember(@TempDir Path data) throws Exception {
+        List<Member> alone = List.of(new Member("alone", "127.0.0.1", 0, 0));
+        Files.createFile(data.resolve("ft-lock"));
+        try (ServerSocket active = new ServerSocket(LoopbackPorts.free(1), 0, InetAddress.getLoopbackAddress())) {
+            Files.writeString(data.resolve("admin-address"), active.getLocalPort() + " " + "ab".repeat(32));
+
+            assertThat(running(0, "c", alone, "127.0.0.1", data).address().port())
+                    .isEqualTo(active.getLocalPort());
+        }
+        assertThat(running(0, "c", alone, "127.0.0.1", data).isStarting()).isTrue();
     }
 
     @Test

@@ -58,6 +58,9 @@ public final class Activation {
     /** Why this process will not become active; empty if it may. */
     private volatile String refusal = "";
 
+    /** Why this process cannot decide yet whether it may become active; empty if nothing delays it. */
+    private volatile String delay = "";
+
     /** Owned by the starting thread, and then by the thread that probes. */
     private long nextReminderNanos = System.nanoTime();
 
@@ -177,7 +180,10 @@ public final class Activation {
         }
     }
 
-    /** Probes until this member may become active, or must not. A rival that may still give way prolongs the wait. */
+    /**
+     * Probes until this member may become active, or must not. A rival that may still give way prolongs the wait. So does a frozen member
+     * at the start, because it may be active on another store. A takeover has seen the lock of the active server, and need not wait.
+     */
     private Optional<String> findRival(boolean isTakeover) throws InterruptedException {
         FaultToleranceConfig group = config.faultTolerance();
         if (!config.streaming().external().isOn()
@@ -187,18 +193,36 @@ public final class Activation {
                     "STREAM: ft: without routes, a member with another store goes unnoticed; list the members in cluster { listen, routes }");
             return Optional.empty();
         }
+        if (config.streaming().external().isOn() && group.secret().isEmpty()) {
+            log.warn(
+                    "STREAM: ft: without ft_secret, a second active server is reported but not stopped; set the same ft_secret on all members");
+        }
         boolean hasData = Files.exists(DataDirectory.logIn(config.streaming().directory()));
         probe.become(Member.State.CANDIDATE, (isTakeover ? 2 : 0) + (hasData ? 1 : 0), 0);
         int probesMin = isTakeover ? 1 : START_PROBES;
-        for (int probes = 0; probes < probesMin || probe.anyRival(isTakeover).isPresent(); probes++) {
+        int probes = 0;
+        while (probes < probesMin || probe.anyRival(isTakeover).isPresent()) {
             transport.broadcast(probe.newRequest());
             TimeUnit.MILLISECONDS.sleep(CANDIDATE_PROBE_MILLIS);
             Optional<String> rival = probe.rivalRefusingCandidate(isTakeover);
             if (rival.isPresent()) {
                 return rival;
             }
+            probes = !isTakeover && waitsForFrozenMember() ? 0 : probes + 1;
         }
         return Optional.empty();
+    }
+
+    private boolean waitsForFrozenMember() {
+        delay = transport
+                .frozenMember()
+                .map(route -> "waiting for the member at " + route + ", which accepts connections but does not answer,"
+                        + " and may be active on another store; let it continue, kill it, or correct the route")
+                .orElse("");
+        if (!delay.isEmpty()) {
+            remind(delay);
+        }
+        return !delay.isEmpty();
     }
 
     /**
@@ -293,9 +317,10 @@ public final class Activation {
         if (isActive) {
             return "this server has become active, and opens its store";
         }
-        return refusal.isEmpty()
+        String problem = refusal.isEmpty() ? delay : refusal;
+        return problem.isEmpty()
                 ? "this server is a standby of the fault-tolerance group \""
                         + config.faultTolerance().group() + "\"; use the active server"
-                : refusal;
+                : problem;
     }
 }

@@ -24,6 +24,11 @@ interface ProbeTransport extends AutoCloseable {
     /** Sends a request to all members. Does not wait for them; the request may be lost. */
     void broadcast(byte[] request);
 
+    /** The address of a member that seems to be frozen: its machine accepts connections, but the process does not answer. */
+    default Optional<String> frozenMember() {
+        return Optional.empty();
+    }
+
     @Override
     void close() throws InterruptedException;
 }

@@ -31,6 +31,10 @@ final class RouteTransport implements ProbeTransport {
     private static final Logger log = LoggerFactory.getLogger(RouteTransport.class);
     private static final int EXCHANGE_MILLIS_MAX = 1_000;
     private static final int INBOUND_MAX = 32;
+
+    /** The kernel accepts this many connections for a frozen process. After that it cannot be told from a machine that is down. */
+    private static final int BACKLOG = 4_096;
+
     private static final long ACCEPT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The first two bytes of {@code INFO}, read as a length. */
@@ -43,6 +47,9 @@ final class RouteTransport implements ProbeTransport {
 
     /** The routes with an exchange in progress. A name lookup has no timeout. */
     private final Set<HostPort> outbound = ConcurrentHashMap.newKeySet();
+
+    /** The routes that have accepted a connection without answering, and have only timed out since. */
+    private final Set<HostPort> silent = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService threads = Executors.newCachedThreadPool(RouteTransport::newThread);
     private final ScheduledExecutorService deadlines =
@@ -72,7 +79,7 @@ final class RouteTransport implements ProbeTransport {
         ServerSocket listener = new ServerSocket();
         int port = Math.max(0, address.port());
         try {
-            listener.bind(new InetSocketAddress(address.host(), port));
+            listener.bind(new InetSocketAddress(address.host(), port), BACKLOG);
         } catch (IOException e) {
             listener.close();
             throw new BindFailedException("routes", address.host(), port, "cluster.listen", "cluster.listen", e);
@@ -136,8 +143,11 @@ final class RouteTransport implements ProbeTransport {
     }
 
     private void ask(HostPort route, byte[] request) {
-        try (Socket socket = new Socket()) {
+        Socket socket = new Socket();
+        long startNanos = System.nanoTime();
+        try (socket) {
             InetSocketAddress address = new InetSocketAddress(route.host(), route.port());
+            startNanos = System.nanoTime();
             closeAtDeadline(socket);
             socket.connect(address);
             writeFrame(socket, request);
@@ -148,11 +158,22 @@ final class RouteTransport implements ProbeTransport {
             } else {
                 receiver.onRouteReply(readFrame(in, length), route.toString());
             }
+            silent.remove(route);
         } catch (IOException | IllegalArgumentException | RejectedExecutionException e) {
             log.trace("no reply from route {}: {}", route, e.toString());
+            if (System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(EXCHANGE_MILLIS_MAX)) {
+                silent.remove(route);
+            } else if (socket.isConnected()) {
+                silent.add(route);
+            }
         } finally {
             outbound.remove(route);
         }
+    }
+
+    @Override
+    public Optional<String> frozenMember() {
+        return silent.stream().findAny().map(HostPort::toString);
     }
 
     /** A read timeout would not stop a sender that trickles its bytes. */
