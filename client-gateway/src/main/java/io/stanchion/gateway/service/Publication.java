@@ -54,4 +54,7 @@ public interface Publication {
 
     /** The message is not stored and will not be. Called on any thread; must not block. */
     void onRefused(Refusal reason);
+
+    /** The message does not reach the log, and gets no response. Frees its {@link #largeData}. Called on any thread; must not block. */
+    default void onDropped() {}
 }

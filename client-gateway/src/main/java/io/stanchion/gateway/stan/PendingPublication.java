@@ -186,6 +186,12 @@ final class PendingPublication implements Publication {
     }
 
     @Override
+    public void onDropped() {
+        releaseContent();
+        order.onAnswered();
+    }
+
+    @Override
     public void onRefused(Refusal reason) {
         releaseContent();
         String error = StanErrors.of(reason);

@@ -3,6 +3,7 @@ package io.stanchion.gateway.stan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
@@ -218,6 +219,23 @@ class PartitionRequestsTest {
         assertThat(fixture.log.publications)
                 .hasSize(101 - fixture.answers.size())
                 .hasSizeBetween(40, 68);
+    }
+
+    @Test
+    void shouldFreeALargeMessageThatWaitsForItsSessionWhenTheServiceEnds() {
+        ByteBuf large = Unpooled.wrappedBuffer(message("new", "a.1")
+                .setData(ByteString.copyFrom(new byte[2 << 20]))
+                .build()
+                .toByteArray());
+        fixture.publish("_STAN.pub.test-cluster.a.1", ServiceFixture.INBOX, 0, large);
+        assertThat(large.release()).as("freed while it waits").isFalse();
+
+        fixture.service.close();
+        passTime();
+
+        assertThat(large.refCnt()).isZero();
+        assertThat(fixture.log.publications).isEmpty();
+        assertThat(fixture.answers).isEmpty();
     }
 
     private void own(String... patterns) {

@@ -99,6 +99,7 @@ class PartitioningIT {
         assertThat(network.lost()).isEmpty();
     }
 
+    @Soak
     @Test
     void shouldWorkBesideAPartitionOfTheOldServerAndRefuseOverlapsInBothDirections() throws Exception {
         network.keep(network.startOld(network.settings("old.>"))).awaitOutput(OLD_READY);
@@ -325,6 +326,23 @@ class PartitioningIT {
         publish(session, "a.b", "1");
         assertThatThrownBy(() -> publish(session, "b", "1")).hasMessageContaining("not in this partition");
         assertThatThrownBy(() -> subscribe(session, "b", options())).hasMessageContaining("not in this partition");
+    }
+
+    @Soak
+    @Test
+    void shouldNotJoinAnotherPartitionThatHasTheSameSecret() throws Exception {
+        String founder = "cluster { bootstrap: true, secret: \"known to both partitions\" }";
+        TestNode first =
+                network.start(1, network.settings("a"), founder).nodes().get(0);
+        TestNode second =
+                network.start(1, network.settings("z"), founder).nodes().get(0);
+
+        StreamingConnection session = network.open("alice");
+        publish(session, "a", "1");
+        publish(session, "z", "1", "2");
+
+        assertThat(first.storedMessages()).isEqualTo(1);
+        assertThat(second.storedMessages()).isEqualTo(2);
     }
 
     private static List<String> clientsOf(TestNode node) {

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,6 +85,11 @@ final class LeaderTerm implements Runnable {
 
     long term() {
         return term;
+    }
+
+    /** See {@link Leadership#beginOnlyIf}. Called before {@link #run}. */
+    void beginOnlyIf(BooleanSupplier condition) {
+        proposals.beginOnlyIf(condition);
     }
 
     /** Proposes these settings instead of those that the term began with. Called from any thread. */

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ public final class Leadership implements AutoCloseable {
 
     private final LeaderContext ports;
     private volatile LeaderSettings settings;
+    private volatile BooleanSupplier mayBegin = () -> true;
 
     private final Lock lock = new ReentrantLock();
 
@@ -47,10 +49,21 @@ public final class Leadership implements AutoCloseable {
         new LeaderTerm(0, settings, ports).close();
     }
 
+    /**
+     * Each later term waits for the condition before it proposes its settings and takes over the sessions. So a leader that may still have to
+     * give up applies no limits and ends no session.
+     *
+     * @param condition polled on the leader's thread; must not block
+     */
+    public void beginOnlyIf(BooleanSupplier condition) {
+        mayBegin = condition;
+    }
+
     /** This node leads, and everything of earlier terms is applied. Called on the apply thread. */
     public void onLeaderReady(long term) {
         LeaderSettings known = settings;
         LeaderTerm begun = new LeaderTerm(term, known, ports);
+        begun.beginOnlyIf(mayBegin);
         end(current.getAndSet(begun));
         if (!known.equals(settings)) {
             begun.reconfigure(settings); // the settings changed meanwhile

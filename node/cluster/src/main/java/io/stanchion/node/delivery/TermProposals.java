@@ -8,6 +8,7 @@ import io.stanchion.proto.command.ConfigureProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.command.TickProto;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 final class TermProposals {
     private static final Logger logger = LoggerFactory.getLogger(TermProposals.class);
     private static final long NANOS_PER_MILLI = 1_000_000L;
+    private static final long HELD_POLL_NANOS = NANOS_PER_MILLI;
     private static final CommandProto TICK =
             CommandProto.newBuilder().setTick(TickProto.getDefaultInstance()).build();
 
@@ -29,6 +31,9 @@ final class TermProposals {
     private final Deadlines<CommandProto> due = new Deadlines<>();
     private final CommandProto takeOver;
     private CommandProto configure = CommandProto.getDefaultInstance();
+
+    private BooleanSupplier mayBegin = () -> true;
+    private boolean hasBegun;
 
     /** Whether ticks are needed to expire messages. */
     private boolean ticking;
@@ -49,6 +54,16 @@ final class TermProposals {
                 .setBeginTerm(BeginTermProto.newBuilder().setTerm(term))
                 .build();
         due.set(takeOver, clocks.monotonicNanos() + settings.graceMillis() * NANOS_PER_MILLI);
+    }
+
+    /** Nothing is proposed until the condition has been true once. */
+    void beginOnlyIf(BooleanSupplier condition) {
+        mayBegin = condition;
+    }
+
+    private boolean isHeld() {
+        hasBegun = hasBegun || mayBegin.getAsBoolean();
+        return !hasBegun;
     }
 
     /** Proposes these settings, replacing any that were not proposed yet. */
@@ -97,6 +112,9 @@ final class TermProposals {
     }
 
     void propose() {
+        if (isHeld()) {
+            return;
+        }
         long now = clocks.monotonicNanos();
         for (CommandProto command = due.pollDue(now); command != null; command = due.pollDue(now)) {
             CommandProto proposed = command;
@@ -109,7 +127,7 @@ final class TermProposals {
     }
 
     long next() {
-        return due.earliest();
+        return isHeld() ? clocks.monotonicNanos() + HELD_POLL_NANOS : due.earliest();
     }
 
     private void onReply(CommandProto command, Refusal refusal) {

@@ -13,6 +13,7 @@ import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.effect.Effect;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
@@ -33,6 +34,22 @@ class LeadershipTest {
             await().until(() -> !fixture.configured().isEmpty());
             assertThat(fixture.configured()).containsExactly(AGED);
         }
+    }
+
+    @Test
+    void shouldProposeNeitherSettingsNorTheTermBeforeItMayBegin() {
+        LeaderFixture fixture = new LeaderFixture(AGED, 10);
+        AtomicBoolean mayBegin = new AtomicBoolean();
+        fixture.term.beginOnlyIf(mayBegin::get);
+        fixture.pass(10 * LeaderFixture.SECOND);
+        assertThat(fixture.proposed).isEmpty();
+        assertThat(fixture.term.nanosToNextTimer()).isPositive();
+
+        mayBegin.set(true);
+        fixture.run();
+
+        assertThat(fixture.configured()).containsExactly(AGED);
+        assertThat(fixture.proposed).anyMatch(CommandProto::hasBeginTerm);
     }
 
     @Test

@@ -162,7 +162,7 @@ final class ClientServices {
             ExternalNats nats = closeStack.add(
                     "connection to NATS", ExternalClientAccess.connect(config, member.reports()::onFault));
             this.bus = nats;
-            member.discovery().announceOn(nats);
+            announceOn(nats, member);
             this.paths = closeStack.add("requests", newPaths(accounts));
             this.access = new ExternalClientAccess(
                     config,
@@ -203,6 +203,13 @@ final class ClientServices {
         replica.log().onSaturationEnded(gateway::resumePublishers);
         links.onClientAddresses(gateway::advertise);
         keepPublishOrder(links);
+    }
+
+    /** Partitions have the same cluster ID. Their nodes would join each other, or stop as a second cluster. */
+    private void announceOn(MessageBus nats, ClusterMember member) {
+        if (!config.streaming().partitioning()) {
+            member.discovery().announceOn(nats);
+        }
     }
 
     private void keepPublishOrder(ClusterLinks links) {
@@ -259,7 +266,7 @@ final class ClientServices {
 
     private Leadership newLeadership(ClusterMember member) {
         Clocks clocks = new Clocks(replica.machine()::logClockNanos, System::nanoTime, System::currentTimeMillis);
-        return new Leadership(
+        Leadership created = new Leadership(
                 ComponentConfigs.leader(config),
                 new LeaderContext(
                         paths,
@@ -271,6 +278,8 @@ final class ClientServices {
                         clocks,
                         names::clientOf,
                         member.reports()::onLeaderFault));
+        created.beginOnlyIf(access::mayBeginTerm);
+        return created;
     }
 
     /** The log's clock. That clock does not advance while this node is a follower; the local time is close enough then. */

@@ -87,6 +87,11 @@ final class LocalClientAccess implements ClientAccess {
     public void onChannelsListed(PatternSet channels) {}
 
     @Override
+    public boolean mayBeginTerm() {
+        return true;
+    }
+
+    @Override
     public String notReadyReason() {
         return "";
     }

@@ -112,9 +112,10 @@ final class LocalNodes {
         }
 
         /** Partitions have the same cluster ID, so only their members tell them apart. */
-        boolean sharesMemberWith(Running other) {
-            return contact.members().stream()
-                    .anyMatch(member -> other.knows(new PeerAddress("", member.host(), member.peerPort())));
+        boolean isInPartitionOf(Running other) {
+            return (!contact.isPartition() && !other.contact.isPartition())
+                    || contact.members().stream()
+                            .anyMatch(member -> other.knows(new PeerAddress("", member.host(), member.peerPort())));
         }
 
         private static String reachable(String listenHost) {
@@ -322,7 +323,7 @@ final class LocalNodes {
                                 .count()
                         == 1
                 && (running.size() == 1 || running.stream().noneMatch(each -> each.contact.isStandalone()))
-                && running.stream().allMatch(running.get(0)::sharesMemberWith);
+                && running.stream().allMatch(running.get(0)::isInPartitionOf);
         if (!isOne) {
             throw new IOException(
                     "several clusters have nodes on this machine; choose one with --peer HOST:PORT: " + names);

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Which cluster an operator means who names no node. */
 class LocalNodesTest {
+    private static final String PARTITIONED = "shop";
+
     private static Running node(String clusterId, String nodeId, int peerPort, String listenHost) {
         Member self = new Member(nodeId, "10.0.0.1", peerPort, peerPort + 1);
         Member other = new Member("other", "10.0.0.9", 6222, 6223);
@@ -31,7 +33,8 @@ class LocalNodesTest {
                 clusterId,
                 members.get(0),
                 members,
-                members.size() == 1,
+                members.get(0).peerPort() == 0,
+                clusterId.equals(PARTITIONED),
                 listenHost,
                 PeerSecurity.NONE,
                 NodeConfig.Store.FILE,
@@ -64,10 +67,20 @@ class LocalNodesTest {
     }
 
     @Test
+    void shouldAskAllNodesOfAClusterWithoutAListOfPeers() throws Exception {
+        List<Running> both = List.of(
+                running(7, "orders", List.of(new Member("a", "10.0.0.1", 6222, 6223)), "0.0.0.0"),
+                running(8, "orders", List.of(new Member("b", "10.0.0.1", 7222, 7223)), "0.0.0.0"));
+
+        assertThat(LocalNodes.choose(both).addresses()).hasSize(2);
+    }
+
+    @Test
     void shouldNotTakeTwoPartitionsForOneCluster() {
         List<Member> members =
                 List.of(new Member("a", "10.0.0.1", 7222, 7223), new Member("b", "10.0.0.2", 7222, 7223));
-        List<Running> both = List.of(node("shop", "a", 6222, "0.0.0.0"), running(9, "shop", members, "0.0.0.0"));
+        List<Running> both =
+                List.of(node(PARTITIONED, "a", 6222, "0.0.0.0"), running(9, PARTITIONED, members, "0.0.0.0"));
 
         assertThatThrownBy(() -> LocalNodes.chooseAny(both)).hasMessageContaining("several clusters");
     }

@@ -29,6 +29,9 @@ public interface ClientAccess extends AutoCloseable {
     /** A reload has read the channels of {@code store_limits}. They matter here only for a partition among others. */
     void onChannelsListed(PatternSet channels);
 
+    /** False while a partition has not passed its first overlap check. Its configuration may be wrong, so a leader must not apply it. */
+    boolean mayBeginTerm();
+
     /** Why clients are not served although the replica is healthy, in a few words; empty if they are. */
     String notReadyReason();
 

@@ -242,6 +242,12 @@ public final class ExternalClientAccess implements ClientAccess {
         }
     }
 
+    /** An import needs the settings, and comes before the check. */
+    @Override
+    public boolean mayBeginTerm() {
+        return claim == null || claim.isServable() || waitsForImport.getAsBoolean();
+    }
+
     private void endService() {
         admission.close();
         StanService service = serving;
