@@ -109,6 +109,8 @@ class SecretsTest {
                         "pass",
                         "token",
                         "ft_secret",
+                        "source", // of sql
+                        "source", // of sql_mirror
                         "encryption_key",
                         "secret");
     }
