@@ -39,9 +39,9 @@ public final class Checkpoint implements AutoCloseable {
         return fileName.endsWith(".sst") || fileName.endsWith(".blob");
     }
 
+    /** Never fails: a file that cannot be deleted now is deleted when a later checkpoint is closed, or at the next start. */
     @Override
-    public void close() throws IOException {
+    public void close() {
         onClose.run();
-        Directories.delete(directory);
     }
 }

@@ -2,18 +2,26 @@ package io.stanchion.raftsm.store;
 
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Makes checkpoints of this node's database, for other nodes and for backups. Thread-safe. */
 public final class Checkpoints {
+    private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
+
     /** Most checkpoints that can be open at a time: one per node that catches up. */
     private static final int OPEN_MAX = 4;
 
@@ -24,6 +32,9 @@ public final class Checkpoints {
 
     /** The open checkpoints for other nodes. */
     private final Map<Long, LogPosition> open = new ConcurrentHashMap<>();
+
+    /** The directories of closed checkpoints that still have files. Guarded by this. */
+    private final Set<Path> undeleted = new HashSet<>();
 
     /** @param directory on the same file system as the database; what an earlier process left in it is deleted */
     Checkpoints(Path directory) throws IOException {
@@ -44,7 +55,10 @@ public final class Checkpoints {
         try {
             LogPosition position = create(target, database, writer);
             open.put(number, position);
-            return new Checkpoint(target, position, () -> forget(number));
+            return new Checkpoint(target, position, () -> {
+                forget(number);
+                delete(target);
+            });
         } catch (IOException | RuntimeException e) {
             permits.release();
             throw e;
@@ -66,6 +80,7 @@ public final class Checkpoints {
                 if (isOpen.getAndSet(false)) {
                     backupPermit.release();
                 }
+                delete(target);
             });
         } catch (IOException | RuntimeException e) {
             backupPermit.release();
@@ -88,6 +103,35 @@ public final class Checkpoints {
     private void forget(long number) {
         if (open.remove(number) != null) {
             permits.release();
+        }
+    }
+
+    /** Windows may refuse to delete a link while the database has the file open. So this also retries what earlier calls have left. */
+    private synchronized void delete(Path checkpoint) {
+        undeleted.add(checkpoint);
+        undeleted.removeIf(Checkpoints::tryDeleteFiles);
+        if (undeleted.contains(checkpoint)) {
+            log.warn("cannot delete all files of {} yet; the next checkpoint or start tries again", checkpoint);
+        }
+    }
+
+    /** Continues after a failure, because each remaining link keeps the space of a file that the database has deleted. */
+    private static boolean tryDeleteFiles(Path checkpoint) {
+        try (Stream<Path> files = Files.list(checkpoint)) {
+            files.forEach(Checkpoints::tryDelete);
+        } catch (IOException | UncheckedIOException e) {
+            log.debug("cannot list {}", checkpoint, e);
+        }
+        return tryDelete(checkpoint);
+    }
+
+    private static boolean tryDelete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+            return true;
+        } catch (IOException e) {
+            log.debug("cannot delete {}", file, e);
+            return false;
         }
     }
 

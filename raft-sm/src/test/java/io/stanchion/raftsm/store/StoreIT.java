@@ -427,6 +427,22 @@ class StoreIT {
     }
 
     @Test
+    void shouldDeleteTheRestOfACheckpointWithTheNextOne() throws IOException {
+        try (Driven driven = new Driven(directory)) {
+            Checkpoint backup = driven.store.newBackupCheckpoint();
+            // A directory with content stands for a file that Windows refuses to delete.
+            Path obstacle = Files.createDirectories(backup.directory().resolve("000001.sst/open"));
+
+            backup.close();
+            assertThat(backup.files()).containsExactly(obstacle.getParent());
+
+            Files.delete(obstacle);
+            driven.store.newCheckpoint().close();
+            assertThat(directory.resolve("serve")).isEmptyDirectory();
+        }
+    }
+
+    @Test
     void shouldServeOnlyAFewCheckpointsAtATime() throws IOException {
         List<Checkpoint> open = new ArrayList<>();
         try (Driven driven = new Driven(directory)) {
