@@ -113,7 +113,17 @@ public final class EndpointFile implements AutoCloseable {
         }
     }
 
-    /** Empty while there is no file. */
+    /** Creates the directory before there is an endpoint, for {@link SignalFiles}. A failure is only logged. */
+    synchronized void createDirectory() {
+        try {
+            lockedDirectory();
+        } catch (IOException e) {
+            close();
+            log.warn("cannot create a runtime directory, so -sl does not reach this node: {}", e.toString());
+        }
+    }
+
+    /** Empty before it is created, and after {@link #close}. */
     synchronized Optional<RuntimeDirectory> directory() {
         return Optional.ofNullable(directory);
     }

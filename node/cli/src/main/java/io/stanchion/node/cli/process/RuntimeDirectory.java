@@ -131,11 +131,14 @@ public record RuntimeDirectory(Path path, long pid) {
         return Files.exists(endpointFile()) && !isLocked();
     }
 
-    private boolean isLocked() throws IOException {
+    /** Whether its process is running. */
+    boolean isLocked() throws IOException {
         // Two threads of one JVM must not hold overlapping locks, not even shared ones.
         synchronized (RuntimeDirectory.class) {
             try (FileChannel channel = FileChannel.open(lockFile(), StandardOpenOption.READ)) {
                 return channel.tryLock(0, Long.MAX_VALUE, /* shared= */ true) == null;
+            } catch (NoSuchFileException e) {
+                return false;
             }
         }
     }

@@ -27,9 +27,10 @@ final class SignalFiles implements AutoCloseable {
     private final ScheduledExecutorService poller =
             Executors.newSingleThreadScheduledExecutor(task -> newDaemon(task, "signal-files"));
 
-    /** Receives the signals for this process while its endpoint file exists. */
+    /** Receives the signals for this process from now on: also a standby, which has no endpoint yet, must be able to stop. */
     SignalFiles(EndpointFile endpointFile) {
         this.endpointFile = endpointFile;
+        endpointFile.createDirectory();
         var unused = poller.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -63,7 +64,7 @@ final class SignalFiles implements AutoCloseable {
         TrustedUsers trusted = TrustedUsers.ofCommand(null);
         List<RuntimeDirectory> running = new ArrayList<>();
         for (RuntimeDirectory directory : RuntimeDirectory.ofOtherProcesses()) {
-            if (directory.isTrusted(trusted) && directory.read().isPresent()) {
+            if (directory.isTrusted(trusted) && directory.isLocked()) {
                 running.add(directory);
             }
         }
