@@ -1,5 +1,6 @@
 # Makes the data of the first node from the latest backup, as docs/tasks.md says. Here the release is called "orders". Write your names, your image
 # and the size of the volume into this file. If the chart has users, the volume "auth" must name their secret (auth.secret.name).
+# With store.sqlMirror.secret, add the variable SQL_MIRROR_SOURCE from that secret.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

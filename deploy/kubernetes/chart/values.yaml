@@ -1,5 +1,6 @@
 # The names are those of the chart "stan" for nats-streaming-server. Helm refuses values that this chart does not have.
-# These have no effect, because nothing needs them here: cluster.enabled, store.cluster.logPath, exporter.image and exporter.pullPolicy.
+# These have no effect, because nothing needs them here: cluster.enabled, store.cluster.logPath, store.sql.initdb, exporter.image and
+# exporter.pullPolicy.
 
 stan:
   image: stanchion:0.1.0 # build it as docker/Dockerfile says, and push it to your registry
@@ -10,7 +11,7 @@ stan:
   upgradeAnyway: false # true for a single upgrade that is to repair nodes. Otherwise Helm refuses to upgrade while a node is not ready
   clusterID: "" # which clients have to know; the name of the release if empty
   waitForImport: false # true: serve no client until "stanchion import" has ended. It can stay true afterwards
-  heap: 1g # or for example 2g
+  heap: 1g # or for example 2g, which nats.limits.maxPayload above 32MB needs
   env: [] # more environment variables of the node, as in a pod
   securityContext: {} # of the containers, on top of a read-only root file system and no capabilities
 
@@ -82,12 +83,9 @@ store:
     dbName: postgres
     dbUser: postgres
     dbPassword: ""
-    initdb: # create the tables if there are none; PostgreSQL only
-      enabled: false
-      image: postgres:17-alpine
     keepCache: false # true: each pod keeps its copy of the database on a volume of its own, so that a new pod need not load all of it
 
-  # A copy of the data in a database, for the types file and memory. It is on if it has a source or a secret.
+  # A copy of the data in a database, for the type file. It is on if it has a source or a secret.
   sqlMirror:
     driver: postgres
     source: ""

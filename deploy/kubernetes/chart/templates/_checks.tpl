@@ -11,8 +11,8 @@
 {{- fail "store.sql names a database that would not be used; set store.type to sql, or use store.sqlMirror" -}}
 {{- else if and $isSql (include "stan.hasMirror" .) -}}
 {{- fail "store.sqlMirror cannot be combined with store.type sql; remove one of them" -}}
-{{- else if and $isSql $store.sql.initdb.enabled (ne $store.sql.driver "postgres") -}}
-{{- fail "store.sql.initdb is for PostgreSQL only; create the tables that \"stanchion export --print-schema\" shows" -}}
+{{- else if and (eq $store.type "memory") (include "stan.hasMirror" .) (not (include "stan.clustered" .)) -}}
+{{- fail "a single node with store.type memory cannot have a mirror; set store.type to file or sql" -}}
 {{- else if and $claim (or (include "stan.clustered" .) $isSql) -}}
 {{- fail "store.volume.persistentVolumeClaim would give all pods the same directory; remove it, or use it with store.ft.group and store.type file" -}}
 {{- else if and (include "stan.standbys" .) (not $isSql) (not (and $claim $store.volume.enabled (eq $store.type "file"))) -}}
@@ -29,5 +29,19 @@
 {{- fail "write $(POD_NAME) in loadBalancer.advertise if loadBalancer.perPod is true, and only then" -}}
 {{- else if and .Values.auth.basic .Values.auth.secret.name -}}
 {{- fail "auth.basic and auth.secret both name users; remove one of them" -}}
+{{- else if regexMatch "(?m)^\\s*http_base_path" .Values.nats.config -}}
+{{- fail "http_base_path would move the pages that the probes ask for; remove it from nats.config, and let your proxy strip the prefix" -}}
+{{- end -}}
+{{- include "stan.checkHeap" . -}}
+{{- end -}}
+
+{{/* A node refuses to start with less heap than this. Other settings may make it ask for more. */}}
+{{- define "stan.checkHeap" -}}
+{{- $payload := .Values.nats.limits.maxPayload | default 0 | toRawJson | trimAll "\"" | upper -}}
+{{- $unit := get (dict "K" 1000 "KB" 1024 "M" 1000000 "MB" 1048576) (regexFind "[A-Z]+" $payload) | default 1 -}}
+{{- $bytes := mul (regexFind "[0-9]+" $payload) $unit -}}
+{{- $needed := max 1024 (div (add $bytes 32767) 32768) -}}
+{{- if and (gt $bytes 1048576) (lt (int64 (include "stan.heapMegabytes" .)) $needed) -}}
+{{- fail (printf "nats.limits.maxPayload needs a larger heap; set stan.heap to at least %dm" $needed) -}}
 {{- end -}}
 {{- end -}}

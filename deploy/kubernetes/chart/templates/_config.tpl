@@ -12,6 +12,9 @@ logtime: {{ .Values.nats.logging.logtime }}
 {{- end }}
 {{- if not .Values.stan.nats.url }}
 {{- include "stan.config.clients" . }}
+{{- else }}
+{{- /* Behind a NATS server, this limit sizes the memory for large messages. */}}
+{{- include "stan.config.limits" (pick .Values.nats.limits "maxPayload") }}
 {{- end }}
 {{- with .Values.nats.config }}
 {{ . | trim }}
@@ -46,11 +49,7 @@ port: 4222
 {{- with .Values.nats.pingInterval }}
 ping_interval: {{ . | quote }}
 {{- end }}
-{{- range $name, $limit := .Values.nats.limits }}
-{{- if $limit }}
-{{ snakecase $name | replace "max_pings" "ping_max" }}: {{ toRawJson $limit | trimAll (ternary "\"" "" (regexMatch "^[0-9]+[KMGT]B?$" (toString $limit))) }}
-{{- end }}
-{{- end }}
+{{- include "stan.config.limits" .Values.nats.limits }}
 {{- with include "stan.clientTls" . | fromYaml }}
 tls {
   cert_file: "/etc/stanchion/tls/{{ .cert | default "tls.crt" }}"
@@ -77,6 +76,14 @@ cluster {
     {{- end }}
   ]
 }
+{{- end }}
+{{- end -}}
+
+{{- define "stan.config.limits" }}
+{{- range $name, $limit := . }}
+{{- if $limit }}
+{{ snakecase $name | replace "max_pings" "ping_max" }}: {{ toRawJson $limit | trimAll (ternary "\"" "" (regexMatch "^[0-9]+[KMGT]B?$" (toString $limit))) }}
+{{- end }}
 {{- end }}
 {{- end -}}
 

@@ -58,11 +58,14 @@ down. If none is ready, there is nothing to lose.
 {{- end -}}
 {{- end -}}
 
+{{- define "stan.heapMegabytes" -}}
+{{- $heap := lower .Values.stan.heap -}}
+{{- mul (regexFind "[0-9]+" $heap) (ternary 1024 1 (hasSuffix "g" $heap)) -}}
+{{- end -}}
+
 {{/* Besides its heap, a node needs up to 1 GB. The rest is for the commands that operators run in its container. */}}
 {{- define "stan.resources" -}}
-{{- $heap := lower .Values.stan.heap -}}
-{{- $megabytes := mul (regexFind "[0-9]+" $heap) (ternary 1024 1 (hasSuffix "g" $heap)) -}}
-{{- $memory := dict "memory" (printf "%dMi" (add $megabytes 1536)) -}}
+{{- $memory := dict "memory" (printf "%dMi" (add (include "stan.heapMegabytes" .) 1536)) -}}
 {{- toYaml (mergeOverwrite (dict "requests" $memory "limits" (deepCopy $memory)) (.Values.resources | default dict | deepCopy)) -}}
 {{- end -}}
 

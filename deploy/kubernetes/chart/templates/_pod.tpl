@@ -46,27 +46,4 @@
       mountPath: /drivers
 {{- end }}
 {{- end }}
-{{- if and (eq .Values.store.type "sql") .Values.store.sql.initdb.enabled }}
-- name: schema
-  image: {{ .Values.stan.image }}
-  imagePullPolicy: {{ .Values.stan.pullPolicy }}
-  command: [sh, -c, "stanchion export --print-schema --sql-driver postgres >/tmp/schema.sql"]
-  securityContext:
-    {{- include "stan.containerSecurity" . | nindent 4 }}
-  volumeMounts:
-    - name: tmp
-      mountPath: /tmp
-- name: initdb
-  image: {{ .Values.store.sql.initdb.image }}
-  command: [psql, --set=ON_ERROR_STOP=1, --file=/etc/stanchion/config/initdb.sql, --dbname=$(SQL_SOURCE)]
-  env:
-    {{- include "stan.secretEnv" . | trim | nindent 4 }}
-  securityContext:
-    {{- include "stan.containerSecurity" . | nindent 4 }}
-  volumeMounts:
-    - name: tmp
-      mountPath: /tmp
-    - name: config
-      mountPath: /etc/stanchion/config
-{{- end }}
 {{- end -}}

@@ -7,17 +7,6 @@ metadata:
 data:
   stanchion.conf: |
     {{- include "stan.config" . | nindent 4 }}
-  {{- if and (eq .Values.store.type "sql") .Values.store.sql.initdb.enabled }}
-  initdb.sql: |
-    -- Pods start at the same time, and again later.
-    BEGIN;
-    SELECT pg_advisory_xact_lock(4222);
-    SELECT NOT EXISTS (SELECT FROM pg_tables WHERE tablename = 'serverinfo' AND schemaname = ANY (current_schemas(false))) AS is_new \gset
-    \if :is_new
-    \i /tmp/schema.sql
-    \endif
-    COMMIT;
-  {{- end }}
 {{- with include "stan.secretVariables" . | fromYaml }}
 ---
 apiVersion: v1

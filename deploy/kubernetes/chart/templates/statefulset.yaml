@@ -129,7 +129,8 @@ spec:
               path: /livez
               port: monitor
             periodSeconds: 2
-            failureThreshold: 90
+            {{- /* Only a member of a group answers while it loads the database. */}}
+            failureThreshold: {{ if and (eq $store.type "sql") (not $store.ft.group) }}3600{{ else }}90{{ end }}
           {{- if .Values.livenessProbe.enabled }}
           livenessProbe:
             {{- toYaml .Values.livenessProbe.probe | nindent 12 }}

@@ -6,6 +6,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;
@@ -27,6 +28,10 @@ class HelmChartIT {
     private static final String TLS = "nats.tls.secret.name=tls,nats.tls.ca=ca.crt";
     private static final String EXTERNAL =
             "stan.nats.url=nats://nats:4222,stan.tls.enabled=true,stan.tls.secretName=tls";
+    private static final String SHARED_FILES = "store.ft.group=ft,store.volume.persistentVolumeClaim.claimName=shared";
+    private static final String SQL = "store.type=sql,store.sql.dbHost=db,store.sql.dbPassword=a b@c";
+    private static final String MIRROR = "store.sqlMirror.secret.name=database";
+    private static final String PARTITION = "store.partitioning.enabled=true,store.limits.channels.orders.max_msgs=5";
     private static final String LIMITS =
             "nats.limits.maxPayload=512KB,nats.limits.maxPings=3,nats.limits.writeDeadline=5s,"
                     + "nats.limits.maxConnections=100,nats.limits.maxSubscriptions=100,nats.limits.maxControlLine=4096,"
@@ -43,7 +48,12 @@ class HelmChartIT {
                 arguments(3, "store.type=memory," + USERS + "," + TLS),
                 arguments(3, "store.volume.enabled=false," + USERS + "," + EXTERNAL),
                 arguments(1, "stan.replicas=1,store.type=memory," + USERS),
-                arguments(1, "store.cluster.enabled=false," + TLS + "," + LIMITS));
+                arguments(1, "store.cluster.enabled=false," + TLS + "," + LIMITS),
+                arguments(1, SHARED_FILES + "," + USERS),
+                arguments(1, SQL + ",store.ft.group=ft," + EXTERNAL),
+                arguments(1, SQL + ",store.sql.driver=mysql,store.sql.initdb.enabled=true"),
+                arguments(3, MIRROR + ",store.ft.group=ft,store.cluster.enabled=true"),
+                arguments(3, PARTITION + "," + EXTERNAL));
     }
 
     @ParameterizedTest
@@ -53,6 +63,32 @@ class HelmChartIT {
 
         assertThat(config.streaming().clusterId()).isEqualTo("orders");
         assertThat(config.cluster().members()).hasSize(nodes);
+        assertThat(config.faultTolerance().isOn()).isEqualTo(values.contains("ft.group"));
+        assertThat(config.streaming().partitioning()).isEqualTo(values.contains(PARTITION));
+        assertThat(config.store() == NodeConfig.Store.SQL).isEqualTo(values.contains(SQL));
+        if (values.contains(SQL) || values.contains(MIRROR)) {
+            assertThat(NodeDatabase.sourceOf(config).toString()).contains("db:");
+        }
+    }
+
+    @Test
+    void shouldNotWaitForAStandbyToBecomeReady() throws Exception {
+        RenderedChart chart = render(SHARED_FILES);
+
+        FaultToleranceConfig group = chart.node().faultTolerance();
+        assertThat(group.hasStandbys()).isTrue();
+        assertThat(group.routes()).hasSize(3);
+        assertThat(group.secret().isEmpty()).isFalse();
+        assertThat(chart.only("StatefulSet")).contains("type: OnDelete", "podManagementPolicy: Parallel");
+        assertThat(chart.all("PodDisruptionBudget")).isEmpty();
+    }
+
+    @Test
+    void shouldPassMaxPayloadToANodeBehindANatsServer() throws Exception {
+        RenderedChart chart = render("nats.limits.maxPayload=64MB,stan.heap=2g," + EXTERNAL);
+
+        assertThat(chart.file("stanchion.conf")).contains("max_payload: 64MB");
+        assertThat(chart.only("StatefulSet")).contains("memory: 3584Mi");
     }
 
     @Test
@@ -149,6 +185,7 @@ class HelmChartIT {
                 networkPolicy: {enabled: true, clients: [], egress: [{ports: [{port: 5432}]}]}
                 auth: {enabled: true, basic: {users: [{user: ann, password: pw}]}}
                 store:
+                  sqlMirror: {source: "host=db dbname=stan"}
                   backup: {enabled: true, s3Path: "s3://bucket/backups", credentialsSecretName: aws}
                 """);
 
@@ -187,6 +224,9 @@ class HelmChartIT {
             store.type=sql,store.cluster.enabled=true           | use store.sqlMirror
             store.partitioning.enabled=true                     | list them in store.limits.channels
             loadBalancer.enabled=true                           | loadBalancer.advertise is missing
+            nats.limits.maxPayload=64MB                         | set stan.heap to at least 2048m
+            nats.limits.maxPayload=2000000,stan.heap=512m       | set stan.heap to at least 1024m
+            nats.config=http_base_path: /a                      | remove it from nats.config
             """)
     void shouldRefuseValuesThatCannotWork(String values, String remedy) throws Exception {
         try (ChildProcess helm = new ChildProcess(RenderedChart.command(values, directory))) {
