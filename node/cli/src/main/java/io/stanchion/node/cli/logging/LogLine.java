@@ -52,10 +52,22 @@ final class LogLine extends AbstractStringLayout {
         appendPlain(line, text).append('\n');
         Throwable thrown = event.getThrown();
         if (thrown != null) {
-            Throwables.toStringList(thrown)
-                    .forEach(traced -> line.append(traced).append('\n'));
+            appendStackTrace(line, thrown);
         }
         return line;
+    }
+
+    /** The message of an exception may quote a client. Its further lines are indented, so that they cannot pass for log lines. */
+    private static void appendStackTrace(StringBuilder lines, Throwable thrown) {
+        boolean isFirst = true;
+        for (String traced : Throwables.toStringList(thrown)) {
+            if (!isFirst && !traced.startsWith("Caused by: ")) {
+                lines.append('\t');
+            }
+            appendPlain(lines, traced.startsWith("\t") ? traced.substring(1) : traced)
+                    .append('\n');
+            isFirst = false;
+        }
     }
 
     /** Clients choose some of the names in a text. A line break in a name could forge a log line. */

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Supplier;
 
@@ -22,8 +23,8 @@ final class SyslogFormat {
     private static final int NOTICE = 5;
     private static final int DEBUG = 7;
 
-    /** Fits into a datagram in UTF-8. */
-    private static final int TEXT_LENGTH_MAX = 16_000;
+    /** rsyslog splits a message of more than 8096 bytes on TCP. A client could choose the header of the second part. */
+    private static final int MESSAGE_BYTES_MAX = 8_000;
 
     private final int facility;
     private final DateTimeFormatter time;
@@ -43,9 +44,14 @@ final class SyslogFormat {
      * @param text one line
      */
     byte[] message(String level, Instant instant, String text) {
-        String kept = text.substring(0, Math.min(text.length(), TEXT_LENGTH_MAX));
-        return ("<" + (facility | severity(level)) + ">" + time.format(instant) + source + kept + "\n")
+        byte[] whole = ("<" + (facility | severity(level)) + ">" + time.format(instant) + source + text + "\n")
                 .getBytes(StandardCharsets.UTF_8);
+        int last = Math.min(whole.length, MESSAGE_BYTES_MAX) - 1;
+        while ((whole[last] & 0xC0) == 0x80) { // inside a character
+            last--;
+        }
+        whole[last] = '\n';
+        return Arrays.copyOf(whole, last + 1);
     }
 
     private static int severity(String level) {

@@ -21,11 +21,13 @@ final class LogProbe {
                 LogTime.valueOf(arguments[0]),
                 new LogFile(arguments[1], 0, 0),
                 null));
+        System.gc(); // must not discard the configuration, although no logger exists yet
         LoggerFactory.getLogger("io.stanchion.gateway.net.Probe").info("client {} connected", "7\n8");
         LoggerFactory.getLogger("io.stanchion.gateway.net.Probe").debug("not wanted");
         LoggerFactory.getLogger("io.stanchion.raftsm.Probe").debug("applied größe");
         LoggerFactory.getLogger("io.stanchion.node.delivery.Probe").warn("STREAM: is said once");
-        LoggerFactory.getLogger("io.stanchion.node.Probe").error("failed", new IOException("disk full"));
+        LoggerFactory.getLogger("io.stanchion.node.Probe")
+                .error("failed", new IOException("disk full\n[INF] forged\b"));
         LoggerFactory.getLogger("org.apache.ratis.Probe").info("not wanted");
         java.util.logging.Logger.getLogger("some.library").warning("by the JDK's logging");
         LoggerFactory.getLogger("io.stanchion.node.Probe").error(LogSetup.fatal(), "the end");

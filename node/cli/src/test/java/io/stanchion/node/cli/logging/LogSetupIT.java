@@ -55,8 +55,9 @@ class LogSetupIT {
         assertThat(lines.get(2)).matches(prefix + "\\[WRN] STREAM: is said once");
         assertThat(lines.get(3)).matches(prefix + "\\[ERR] failed");
         assertThat(lines.get(4)).isEqualTo("java.io.IOException: disk full");
-        assertThat(lines.get(5)).matches("\\s+at .*LogProbe\\.main.*");
-        List<String> rest = lines.subList(6, lines.size());
+        assertThat(lines.get(5)).isEqualTo("\t[INF] forged?");
+        assertThat(lines.get(6)).matches("\\s+at .*LogProbe\\.main.*");
+        List<String> rest = lines.subList(7, lines.size());
         assertThat(rest.get(rest.size() - 2)).matches(prefix + "\\[WRN] by the JDK's logging");
         assertThat(rest.get(rest.size() - 1)).matches(prefix + "\\[FTL] the end");
         assertThat(rest.subList(0, rest.size() - 2)).allMatch(line -> line.startsWith("\tat "));

@@ -87,6 +87,19 @@ class SyslogLogTest {
     }
 
     @Test
+    void shouldCutAMessageThatASyslogServerWouldSplit() {
+        SyslogFormat format =
+                new SyslogFormat(new SyslogConfig(Network.TCP, "", "tag"), () -> "host", 7, ZoneId.of("+2"));
+
+        for (String start : new String[] {"", "a", "aa"}) {
+            assertThat(format.message("INF", Instant.EPOCH, start + "€".repeat(3_000)))
+                    .hasSizeBetween(7_998, 8_000)
+                    .asString(StandardCharsets.UTF_8)
+                    .endsWith("€\n");
+        }
+    }
+
+    @Test
     void shouldSendOneDatagramForEachLine() throws IOException {
         try (DatagramSocket server = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             server.setSoTimeout(TIMEOUT_MILLIS);
