@@ -35,7 +35,7 @@ class MutantIT {
      * misses entries: a busy machine does not cause that.
      */
     private static final String SLOW =
-            "(not ready after(?!.*(can't be trusted|entries behind))|still ran|did not end within)";
+            "(not ready after(?!.*(can't be trusted|entr(y|ies) behind))|still ran|did not end within)";
 
     private static final Pattern MISFIT =
             Pattern.compile("NoSuch(Method|Field)|IllegalAccess|ClassCast|VerifyError|IncompatibleClassChange");

@@ -28,7 +28,11 @@ final class CatchUp {
         target.compareAndSet(UNKNOWN, leaderCommit.getAsLong());
         long missing = target.get() - applied;
         done = missing <= 0;
-        return done ? "" : "replica is " + missing + " entries behind";
+        return done ? "" : behindBy(missing);
+    }
+
+    static String behindBy(long entries) {
+        return "replica is " + entries + (entries == 1 ? " entry" : " entries") + " behind";
     }
 
     boolean isDone() {

@@ -32,13 +32,13 @@ final class Readiness {
         }
         long behind = entriesBehind(running);
         if (running.getInfo().isLeader() && !running.getInfo().isLeaderReady()) {
-            return behind > 0 ? "replica is " + behind + " entries behind" : "leader is not ready";
+            return behind > 0 ? CatchUp.behindBy(behind) : "leader is not ready";
         }
         String lacking = catchUp.lacks(commitOf(running, RaftIds.nodeId(leader)), appliedIndex.getAsLong());
         if (!lacking.isEmpty()) {
             return lacking;
         }
-        return behind > CAUGHT_UP_ENTRIES ? "replica is " + behind + " entries behind" : "";
+        return behind > CAUGHT_UP_ENTRIES ? CatchUp.behindBy(behind) : "";
     }
 
     boolean hasCaughtUp() {

@@ -16,7 +16,7 @@ class CatchUpTest {
     @Test
     void shouldBeThereWithWhatWasCommittedWhenItFirstHeardOfALeader() {
         assertThat(catchUp.lacks(OptionalLong.of(500), 0)).isEqualTo("replica is 500 entries behind");
-        assertThat(catchUp.lacks(OptionalLong.of(900), 499)).isEqualTo("replica is 1 entries behind");
+        assertThat(catchUp.lacks(OptionalLong.of(900), 499)).isEqualTo("replica is 1 entry behind");
         assertThat(catchUp.lacks(OptionalLong.of(950), 500)).isEmpty();
     }
 
