@@ -2,6 +2,9 @@ package io.stanchion.testkit;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,20 +12,42 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 
 /** Serves the JWTs of accounts over HTTP, as nats-account-server does. It sends no notifications. Thread-safe. */
 public final class TestAccountServer implements AutoCloseable {
     private static final String PATH = "/jwt/v1/accounts/";
+    private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    private final HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final HttpServer http;
     private final Map<String, String> jwts = new ConcurrentHashMap<>(Map.of("", "ok"));
     private final AtomicInteger probes = new AtomicInteger();
     private volatile boolean isFailing;
     private volatile String authorization = "";
 
     public TestAccountServer() throws IOException {
+        this(HttpServer.create(ANY_PORT, 0));
+    }
+
+    private TestAccountServer(HttpServer http) {
+        this.http = http;
         http.createContext(PATH, this::answer);
         http.start();
+    }
+
+    /** Serves HTTPS under the name {@code localhost}, only to clients with a certificate. */
+    public static TestAccountServer withMutualTls(SSLContext tls) throws IOException {
+        HttpsServer https = HttpsServer.create(ANY_PORT, 0);
+        https.setHttpsConfigurator(new HttpsConfigurator(tls) {
+            @Override
+            public void configure(HttpsParameters connection) {
+                SSLParameters parameters = tls.getDefaultSSLParameters();
+                parameters.setNeedClientAuth(true);
+                connection.setSSLParameters(parameters);
+            }
+        });
+        return new TestAccountServer(https);
     }
 
     private void answer(HttpExchange exchange) throws IOException {
@@ -44,7 +69,9 @@ public final class TestAccountServer implements AutoCloseable {
 
     /** The URL to which a public key is appended. */
     public String url() {
-        return "http://127.0.0.1:" + http.getAddress().getPort() + PATH;
+        return (http instanceof HttpsServer ? "https://localhost:" : "http://127.0.0.1:")
+                + http.getAddress().getPort()
+                + PATH;
     }
 
     public void put(String key, String jwt) {

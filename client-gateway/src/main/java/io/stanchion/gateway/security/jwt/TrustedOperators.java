@@ -32,13 +32,21 @@ public record TrustedOperators(
 
     /** Reads the JWT of an account, and checks that one of the operators has issued it and that it is valid now. */
     public AccountJwt read(String token, Instant now) throws JwtException {
-        AccountJwt account = read(token);
+        AccountJwt account = readIssued(token);
         account.head().checkTime(now, Failure.ACCOUNT_EXPIRED);
         return account;
     }
 
-    /** Reads the JWT of an account, and checks that one of the operators has issued it. It may have expired. */
-    public AccountJwt read(String token) throws JwtException {
+    /** Like {@link #read}, but accepts an expired JWT: it must still replace an earlier one, which may lack revocations. */
+    public AccountJwt readEvenIfExpired(String token, Instant now) throws JwtException {
+        AccountJwt account = readIssued(token);
+        if (account.head().notBefore() > now.getEpochSecond()) {
+            throw new JwtException("is not yet valid");
+        }
+        return account;
+    }
+
+    private AccountJwt readIssued(String token) throws JwtException {
         AccountJwt account = AccountJwt.decode(token);
         if (!issuers.contains(account.head().issuer())) {
             throw new JwtException("is not signed by an operator of this server");

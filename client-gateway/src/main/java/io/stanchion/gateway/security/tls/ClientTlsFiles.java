@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -35,6 +36,14 @@ public record ClientTlsFiles(Named certificate, Named key, Named authority, bool
         } catch (GeneralSecurityException e) {
             throw new IOException(certificate.setting() + ": " + TlsErrors.of(e), e);
         }
+    }
+
+    /** The files that are set. */
+    public List<String> files() {
+        return Stream.of(certificate, key, authority)
+                .map(Named::file)
+                .filter(file -> !file.isEmpty())
+                .toList();
     }
 
     private KeyManager @Nullable [] keys() throws IOException {

@@ -1,16 +1,25 @@
 package io.stanchion.node.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nats.client.AuthHandler;
 import io.nats.client.Nats;
+import io.stanchion.gateway.security.tls.CertificateAuthority;
+import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
+import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.testkit.TestAccountServer;
 import io.stanchion.testkit.TestOperator;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that fetches its accounts from the account server in the JWT of its operator. */
+/** Nodes that fetch their accounts from an account server. */
 class AccountServerIT {
     @Test
     void shouldFetchAnAccountAtItsFirstLoginAndRevokeItsUsersOnAllNodes() throws Exception {
@@ -44,13 +53,62 @@ class AccountServerIT {
         }
     }
 
+    @Test
+    void shouldUseChangedFilesOfResolverTlsWithoutASignal(@TempDir Path directory) throws Exception {
+        CertificateAuthority authority = CertificateAuthority.create(directory.resolve("authority"), Instant.now());
+        Path serverFiles = directory.resolve("server");
+        Path nodeFiles = directory.resolve("node");
+        authority.issue("localhost", serverFiles);
+        CertificateAuthority.create(directory.resolve("other"), Instant.now()).issue("node", nodeFiles);
+        TestOperator orders = new TestOperator();
+        try (TestAccountServer server = TestAccountServer.withMutualTls(AccountServerConfig.tls(
+                        serverFiles.resolve(Names.CERTIFICATE).toString(),
+                        serverFiles.resolve(Names.KEY).toString(),
+                        serverFiles.resolve(Names.AUTHORITY).toString(),
+                        false)
+                .newContext())) {
+            server.put(orders.accountId(), orders.accountJwt());
+            String settings = """
+                    operator: %s
+                    resolver: URL(%s)
+                    resolver_tls { cert_file: "%s", key_file: "%s", ca_file: "%s" }
+                    """.formatted(
+                            orders.operatorJwt(""),
+                            server.url(),
+                            nodeFiles.resolve(Names.CERTIFICATE),
+                            nodeFiles.resolve(Names.KEY),
+                            nodeFiles.resolve(Names.AUTHORITY));
+            try (TestCluster cluster = TestCluster.startWith(TestCluster.LONG_LOGIN_TIMEOUT + settings, 1)) {
+                assertThat(answerToLogin(cluster, orders)).isEqualTo("-ERR 'Authorization Violation'");
+
+                for (String name : List.of(Names.CERTIFICATE, Names.KEY, Names.AUTHORITY)) {
+                    Files.write(nodeFiles.resolve(name), Files.readAllBytes(serverFiles.resolve(name)));
+                }
+
+                await().until(() -> answerToLogin(cluster, orders), "PONG"::equals);
+            }
+        }
+    }
+
+    private static String answerToLogin(TestCluster cluster, TestOperator account) throws Exception {
+        try (RawNatsClient client = logIn(cluster, 0, account, "\r\nPING")) {
+            return client.nextLine();
+        }
+    }
+
     private static RawNatsClient logIn(TestCluster cluster, int node, TestOperator account) throws Exception {
+        return logIn(cluster, node, account, "");
+    }
+
+    /** @param more is sent with the CONNECT, because the node may close the connection before a second write */
+    private static RawNatsClient logIn(TestCluster cluster, int node, TestOperator account, String more)
+            throws Exception {
         AuthHandler user = Nats.staticCredentials(account.credentials());
         RawNatsClient client = RawNatsClient.silent(cluster.nodes().get(node).clientPort());
         String nonce = client.nextLine().replaceFirst(".*\"nonce\":\"([^\"]+)\".*", "$1");
         String signature = Base64.getUrlEncoder().encodeToString(user.sign(nonce.getBytes(StandardCharsets.US_ASCII)));
-        client.send("CONNECT {\"verbose\":false,\"jwt\":\"%s\",\"sig\":\"%s\"}"
-                .formatted(new String(user.getJWT()), signature));
+        client.send("CONNECT {\"verbose\":false,\"jwt\":\"%s\",\"sig\":\"%s\"}%s"
+                .formatted(new String(user.getJWT()), signature, more));
         return client;
     }
 }

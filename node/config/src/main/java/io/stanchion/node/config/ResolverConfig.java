@@ -1,6 +1,7 @@
 package io.stanchion.node.config;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,11 @@ public record ResolverConfig(
 
     public static ResolverConfig of(AccountServerConfig server) {
         return new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, REFRESH_INTERVAL, server);
+    }
+
+    /** The files of {@code resolver_tls} that are in use. */
+    public List<String> tlsFiles() {
+        return server != null && server.isSecure() ? server.tls().files() : List.of();
     }
 
     public boolean hasDirectory() {

@@ -43,6 +43,13 @@ public interface AccountResolver extends AutoCloseable {
      */
     void change(@Nullable JwtVerifier reloaded) throws IOException;
 
+    /**
+     * Reads the files of {@code resolver_tls} again, if this resolver uses them.
+     *
+     * @throws IOException if they are unusable; then nothing changes
+     */
+    default void renewCertificates() throws IOException {}
+
     @Override
     void close();
 }

@@ -14,13 +14,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The HTTP client of an account server. Its calls block. Thread-safe. */
 final class AccountServerClient {
-    private static final Logger log = LoggerFactory.getLogger(AccountServerClient.class);
-
     /** For the connection, for each read, and for the whole body. */
     private static final int TIMEOUT_MILLIS = 2_000;
 
@@ -41,19 +37,15 @@ final class AccountServerClient {
         return config.isSecure() ? config.tls().newContext().getSocketFactory() : null;
     }
 
-    /** Reads the TLS files again, because certificates are renewed while a node runs. */
-    void renewCertificates() {
-        try {
-            tls = readTlsFiles(config);
-        } catch (IOException e) {
-            log.warn("{}; the earlier files of resolver_tls stay in use", e.getMessage());
-        }
+    /** Reads the TLS files again, or throws and changes nothing. */
+    void renewCertificates() throws IOException {
+        tls = readTlsFiles(config);
     }
 
     /** Checks that an account server answers: it has status 200 at the URL without a key. */
     void probe() throws IOException {
         if (tryGet("") == null) {
-            throw new IOException("cannot fetch " + config.url() + ": status 404");
+            throw new IOException("cannot fetch " + config.url() + ": status 404, but this URL must have status 200");
         }
     }
 

@@ -8,6 +8,7 @@ import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.task.PeriodicTask;
 import java.io.IOException;
 import java.util.List;
@@ -124,7 +125,7 @@ public final class ClaimRequests implements AccountResolver {
         try {
             List<String> deleted = directory.delete(token);
             deleted.forEach(key -> log.info("the account {} was deleted", key));
-            endpoints.reply(reply, claimReplies.done("", "deleted " + deleted.size() + " accounts"));
+            endpoints.reply(reply, claimReplies.done("", "deleted " + HumanFormat.count(deleted.size(), "account")));
         } catch (JwtException e) {
             updates.refuse(reply, "", "delete accounts request failed - the JWT " + e.getMessage());
         } catch (IOException e) {

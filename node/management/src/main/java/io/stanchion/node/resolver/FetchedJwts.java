@@ -9,6 +9,7 @@ import io.stanchion.node.storage.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +32,9 @@ final class FetchedJwts implements AutoCloseable {
     /** Parsed claims can take twenty times as much heap as their text. */
     private static final int HEAP_BYTES_PER_TOKEN_BYTE = 128;
 
+    /** The subdirectory for the last JWTs of accounts that the server no longer has. They keep earlier JWTs from coming back. */
+    private static final String REMOVED = "removed";
+
     private final Path directory;
     private final long tokenBytesMax;
     private final Lock lock = new ReentrantLock();
@@ -40,6 +44,9 @@ final class FetchedJwts implements AutoCloseable {
 
     /** The accounts that are known only from their files. */
     private final Set<String> unconfirmed = new HashSet<>();
+
+    /** The issue times of the JWTs that were removed, by account key. */
+    private final Map<String, Long> issuedAtMin = new HashMap<>();
 
     private long tokenBytes;
     private boolean isClosed;
@@ -59,11 +66,26 @@ final class FetchedJwts implements AutoCloseable {
                 directory, jwtAuthenticator, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_TOKEN_BYTE);
         try {
             PrivateDirectory.createChild(directory);
+            JwtFile.allIn(directory.resolve(REMOVED)).forEach(opened::loadRemoved);
             JwtFile.allIn(directory).forEach(opened::load);
         } catch (IOException e) {
             throw new IOException("resolver: " + directory + " cannot be used: " + IoErrors.of(e), e);
         }
         return opened;
+    }
+
+    /** An account in {@code resolver_preload} stays in any case, so it gets the later JWT. */
+    private void loadRemoved(Path file) {
+        try {
+            AccountJwt account = read(JwtFile.read(file));
+            if (find(account.head().subject()) == null) {
+                issuedAtMin.put(account.head().subject(), account.head().issuedAt());
+            } else {
+                putInForce(account);
+            }
+        } catch (JwtException e) {
+            log.debug("the file {} is ignored: its JWT {}", file, e.getMessage());
+        }
     }
 
     private void load(Path file) {
@@ -80,13 +102,8 @@ final class FetchedJwts implements AutoCloseable {
         }
     }
 
-    /** Accepts an expired JWT, because it must replace an earlier one that has not expired. */
     AccountJwt read(String token) throws JwtException {
-        AccountJwt account = jwtAuthenticator.trustedOperators().read(token);
-        if (account.head().notBefore() > Instant.now().getEpochSecond()) {
-            throw new JwtException("is not yet valid");
-        }
-        return account;
+        return jwtAuthenticator.trustedOperators().readEvenIfExpired(token, Instant.now());
     }
 
     /** The JWT in force, which may also be from {@code resolver_preload}. */
@@ -149,6 +166,9 @@ final class FetchedJwts implements AutoCloseable {
             throw new JwtException("does not fit into the memory for accounts; raise STANCHION_HEAP");
         } else if (present != null && present.head().issuedAt() > account.head().issuedAt()) {
             throw new JwtException("was issued before the one that is in use");
+        } else if (issuedAtMin.getOrDefault(key, Long.MIN_VALUE)
+                > account.head().issuedAt()) {
+            throw new JwtException("was issued before one that this node has had; edit the account and push it again");
         }
         tokenBytes += account.token().length() - sizeOf(fetched.put(key, account));
         if (!isSame(account, present)) { // each change rechecks the clients of the account
@@ -183,20 +203,34 @@ final class FetchedJwts implements AutoCloseable {
             }
             boolean isRemoved = unconfirmed.remove(key);
             if (isRemoved) {
-                tokenBytes -= sizeOf(fetched.remove(key));
+                AccountJwt last = fetched.remove(key);
+                tokenBytes -= sizeOf(last);
+                issuedAtMin.put(key, last.head().issuedAt());
                 jwtAuthenticator.accounts().remove(key);
             }
-            if (Files.deleteIfExists(JwtFile.of(directory, key))) {
+            if (tryMoveToRemoved(key)) {
                 log.warn(
                         "the account server no longer has the account {}; {}",
                         key,
                         isRemoved ? "it was removed" : "it stays until this node restarts");
             }
         } catch (IOException e) {
-            log.warn("cannot delete {}: {}", JwtFile.of(directory, key), IoErrors.ofWriting(e));
+            log.warn("cannot move {}: {}", JwtFile.of(directory, key), IoErrors.ofWriting(e));
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns false if the account has no file. */
+    private boolean tryMoveToRemoved(String key) throws IOException {
+        Path file = JwtFile.of(directory, key);
+        if (!Files.exists(file)) {
+            return false;
+        }
+        Path removed = directory.resolve(REMOVED);
+        PrivateDirectory.createChild(removed);
+        Files.move(file, JwtFile.of(removed, key), StandardCopyOption.REPLACE_EXISTING);
+        return true;
     }
 
     /** Passes the JWTs to the authenticator of a reloaded configuration, unless their issuers are no longer trusted. */

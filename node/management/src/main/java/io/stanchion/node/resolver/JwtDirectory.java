@@ -106,7 +106,7 @@ public final class JwtDirectory {
         try {
             AccountJwt account = jwtAuthenticator
                     .trustedOperators()
-                    .read(JwtFile.read(file), Clock.systemUTC().instant());
+                    .readEvenIfExpired(JwtFile.read(file), Clock.systemUTC().instant());
             JwtFile.checkName(file, account);
             deletions.check(account);
             adopt(account, jwtAuthenticator);

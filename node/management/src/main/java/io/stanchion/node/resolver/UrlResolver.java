@@ -97,6 +97,11 @@ final class UrlResolver implements AccountResolver {
         }
     }
 
+    @Override
+    public void renewCertificates() throws IOException {
+        server.renewCertificates();
+    }
+
     /** The JWT may revoke users, so it does not wait for the accounts that it imports from. */
     private AccountJwt onNotification(String token) throws JwtException {
         AccountJwt account = jwts.read(token);
@@ -105,9 +110,15 @@ final class UrlResolver implements AccountResolver {
         return account;
     }
 
+    /** Answers an outdated JWT with the later one. The other node cannot tell that the account server has gone back to a backup. */
     private void onFetchedByPeer(String token) {
         try {
-            jwts.saveUnlessOvertaken(jwts.read(token), null);
+            AccountJwt offered = jwts.read(token);
+            jwts.saveUnlessOvertaken(offered, null);
+            AccountJwt present = jwts.find(offered.head().subject());
+            if (present != null && present.head().issuedAt() > offered.head().issuedAt()) {
+                endpoints.publish(FETCHED, null, present.token());
+            }
         } catch (JwtException e) {
             log.debug("a JWT from another node {}", e.getMessage());
         }
@@ -213,7 +224,6 @@ final class UrlResolver implements AccountResolver {
             return;
         }
         try {
-            server.renewCertificates();
             server.probe();
             if (isServerDown) {
                 log.info("the account server {} answers again", server);
@@ -224,8 +234,8 @@ final class UrlResolver implements AccountResolver {
         } catch (IOException e) {
             if (!isServerDown && !refreshThread.isShutdown()) {
                 log.error(
-                        "{}; only accounts that this node knows already can connect. Start the account server, or"
-                                + " correct resolver and resolver_tls",
+                        "{}; accounts are not refreshed, so this node can miss revocations. Start the account server,"
+                                + " or correct resolver and resolver_tls",
                         e.getMessage());
             }
             isServerDown = true;

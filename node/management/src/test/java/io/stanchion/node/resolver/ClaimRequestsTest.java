@@ -141,7 +141,7 @@ class ClaimRequestsTest {
         assertThat(ask("$SYS.REQ.CLAIMS.DELETE", new TestOperator().deletion(200, id)))
                 .contains("not signed by an operator");
         assertThat(ask("$SYS.REQ.CLAIMS.DELETE", operator.deletion(99, id))).contains("deleted 0 accounts");
-        assertThat(ask("$SYS.REQ.CLAIMS.DELETE", operator.deletion(100, id))).contains("deleted 1 accounts");
+        assertThat(ask("$SYS.REQ.CLAIMS.DELETE", operator.deletion(100, id))).contains("deleted 1 account\"");
         assertThat(jwtAuthenticator.accounts().find(id)).isNull();
         assertThat(Files.exists(directory.resolve("a/" + id + ".jwt"))).isFalse();
     }
@@ -165,7 +165,7 @@ class ClaimRequestsTest {
         try (ClaimRequests ignored = serve("b", before)) {
             await().until(() -> before.accounts().find(id) != null);
         }
-        assertThat(ask("$SYS.REQ.CLAIMS.DELETE", operator.deletion(200, id))).contains("deleted 1 accounts");
+        assertThat(ask("$SYS.REQ.CLAIMS.DELETE", operator.deletion(200, id))).contains("deleted 1 account\"");
         Path outdated = directory.resolve("b/" + id + ".jwt");
         assertThat(outdated).exists();
 
@@ -240,6 +240,19 @@ class ClaimRequestsTest {
         serve("b", started).close();
 
         assertThat(started.accounts().find(id)).isNotNull();
+    }
+
+    @Test
+    void shouldNotGoBackToTheJwtOfAnAccountServerWhenALaterOneHasExpired() throws Exception {
+        String id = operator.accountId();
+        Path shard = Files.createDirectories(directory.resolve("b").resolve(id.substring(id.length() - 2)));
+        Files.writeString(shard.resolve(id + ".jwt"), operator.accountJwt(100, ""));
+        Files.writeString(shard.resolveSibling(id + ".jwt"), operator.expiredAccountJwt(200));
+        JwtAuthenticator started = newOperators();
+
+        serve("b", started).close();
+
+        assertThat(started.accounts().find(id).head().issuedAt()).isEqualTo(200);
     }
 
     @Test

@@ -226,6 +226,48 @@ class UrlResolverTest {
     }
 
     @Test
+    void shouldNotGoBackToAnEarlierJwtOfAnAccountThatTheServerHadLost() throws Exception {
+        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator());
+        AccountJwt earlier = jwts.read(operator.accountJwt(100, ""));
+        AccountJwt later = jwts.read(operator.accountJwt(200, ""));
+        jwts.save(later);
+        FetchedJwts restarted = FetchedJwts.open(directory, newAuthenticator());
+        restarted.onUnknown(key);
+        FetchedJwts restartedAgain = FetchedJwts.open(directory, newAuthenticator());
+
+        assertThatThrownBy(() -> restarted.save(earlier)).hasMessageContaining("was issued before");
+        assertThatThrownBy(() -> restartedAgain.save(earlier)).hasMessageContaining("was issued before");
+        assertThat(restartedAgain.find(key)).isNull();
+        restartedAgain.save(later);
+        assertThat(restartedAgain.find(key)).isSameAs(later);
+    }
+
+    @Test
+    void shouldNotGoBackToThePreloadedJwtOfAnAccountThatTheServerHasLost() throws Exception {
+        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator());
+        jwts.save(jwts.read(operator.accountJwt(200, "")));
+        jwts.onUnknown(key);
+        JwtAuthenticator restarted = newAuthenticator();
+        restarted.accounts().put(AccountJwt.decode(operator.accountJwt(100, "")));
+
+        FetchedJwts.open(directory, restarted).onUnknown(key);
+
+        assertThat(issuedAt(restarted)).isEqualTo(200);
+    }
+
+    @Test
+    void shouldCorrectANodeThatHasFetchedAnEarlierJwt() throws Exception {
+        server.put(key, operator.accountJwt(200, ""));
+        assertThat(fetch(startNode("a", NEVER), key)).isEmpty();
+        server.put(key, operator.accountJwt(100, ""));
+        JwtAuthenticator added = startNode("b", NEVER);
+
+        assertThat(fetch(added, key)).isEmpty();
+
+        await().until(() -> issuedAt(added) == 200);
+    }
+
+    @Test
     void shouldKeepItsAccountsAndGoOnFetchingAfterAReload() throws Exception {
         assertThat(fetch(startNode("a", NEVER), key)).isEmpty();
         TestOperator other = operator.withNewAccount();

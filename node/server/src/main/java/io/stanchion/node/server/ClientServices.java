@@ -449,6 +449,11 @@ final class ClientServices {
         return admin;
     }
 
+    @Nullable
+    AccountResolver resolver() {
+        return resolver;
+    }
+
     NatsServer gateway() {
         return gateway;
     }

@@ -177,7 +177,7 @@ public final class StanchionNode implements AutoCloseable {
         closeStack.add("log", replica.log()).start();
         closeStack.add("peers", links);
         clients.start();
-        certificates.start(clients.gateway(), links);
+        certificates.start(clients.gateway(), links, clients.resolver());
         serveOperators();
         closeStack.add(LEADERSHIP_TRANSFER, this::transferLeadership);
 

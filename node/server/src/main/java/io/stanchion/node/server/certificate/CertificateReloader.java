@@ -6,16 +6,19 @@ import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.config.ResolverConfig;
+import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.task.PeriodicTask;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Polls the certificate, key and CA files of all ports, and reloads those that have changed. It never reads the configuration file, which
- * an operator may be editing. It has a thread of its own, because a mounted secret can block. Thread-safe.
+ * Polls the certificate, key and CA files of all ports and of {@code resolver_tls}, and reloads those that have changed. It never reads the
+ * configuration file, which an operator may be editing. It has a thread of its own, because a mounted secret can block. Thread-safe.
  */
 public final class CertificateReloader implements AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
@@ -23,6 +26,8 @@ public final class CertificateReloader implements AutoCloseable {
     private final WatchedFiles clientFiles;
     private final WatchedFiles webSocketFiles;
     private final WatchedFiles peerFiles;
+    private final WatchedFiles resolverFiles;
+    private final ResolverConfig resolverConfig;
     private final ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "certificate-reloader");
         thread.setDaemon(true);
@@ -40,14 +45,23 @@ public final class CertificateReloader implements AutoCloseable {
                 "websocket.tls", config.gateway().webSocket().tls().files());
         this.peerFiles = new WatchedFiles(
                 "streaming.cluster.tls", config.cluster().security().files());
+        this.resolverConfig = config.accounts().resolver();
+        this.resolverFiles = new WatchedFiles("resolver_tls", resolverConfig.tlsFiles());
     }
 
-    /** Starts polling. */
-    public void start(NatsServer gateway, ClusterLinks links) {
+    /**
+     * Starts polling.
+     *
+     * @param resolver null without an operator
+     */
+    public void start(NatsServer gateway, ClusterLinks links, @Nullable AccountResolver resolver) {
         Runnable poll = () -> {
             poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
             poll(webSocketFiles, gateway.clientPort(ConnectionType.WEBSOCKET));
             pollPeerFiles(links);
+            if (resolver != null) {
+                resolverFiles.poll(resolverConfig.tlsFiles(), resolver::renewCertificates);
+            }
         };
         var unused = poller.scheduleWithFixedDelay(
                 new PeriodicTask("reloading certificates", poll), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
