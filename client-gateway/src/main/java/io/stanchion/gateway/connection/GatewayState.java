@@ -56,7 +56,7 @@ public final class GatewayState {
 
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
     private volatile ClientMemory allowance = ClientMemory.forRequestsDuringSaturation();
-    private final GatewayMetrics metrics = new GatewayMetrics(connections::size);
+    private final GatewayMetrics metrics = new GatewayMetrics(connections::size, largeMessages);
     private final ConnectionDirectory directory = new ConnectionDirectory(connections);
 
     private record Bounds(ConnectionLimits limits, int connectionsMax, int tracedBytesMax) {}

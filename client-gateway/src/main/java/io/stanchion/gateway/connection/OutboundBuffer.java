@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Protocol lines and short payloads are copied into chunks; long payloads are queued without a copy. Netty gets one batch at a time. So
  * while a client does not read, its messages accumulate here in a few full chunks, and not in Netty in thousands of small buffers.
  *
- * <p>A large message does not count against the limit of pending bytes, because it has reserved its memory. Others may wait for that memory, so the
+ * <p>A large message has reserved its memory, so only its overhead counts against the limit of pending bytes. Others may wait for that memory, so the
  * client must read the message within {@link ConnectionLimits#transferMillis}.
  */
 final class OutboundBuffer {
@@ -41,6 +41,10 @@ final class OutboundBuffer {
 
     /** A large message is copied to network buffers in pieces of this size, one for each batch. */
     private static final int PIECE_BYTES = 128 << 10;
+
+    /** What a queued large message takes besides its shared content: a slice, a timer, and a chunk for its protocol line. */
+    private static final int LARGE_OVERHEAD_BYTES = 1 << 10;
+
     /** With this many bytes queued, writing starts before the end of the event loop iteration. */
     private static final int EAGER_FLUSH_BYTES = 256 << 10;
 
@@ -134,7 +138,7 @@ final class OutboundBuffer {
         int lineBytes = line.length(withHeaders, sid.length);
         int contentBytes = message.content().readableBytes() - (withHeaders ? 0 : message.headerBytes());
         boolean isLarge = contentBytes >= SHARED_MIN_BYTES && ChunkedBuffer.isChunked(message.content());
-        int total = lineBytes + (isLarge ? 0 : contentBytes) + 2;
+        int total = lineBytes + (isLarge ? LARGE_OVERHEAD_BYTES : contentBytes) + 2;
         if (!checkPendingLimit(total)) {
             return;
         }
@@ -149,19 +153,22 @@ final class OutboundBuffer {
             writableChunk(2).writeByte('\r').writeByte('\n');
         }
         if (isLarge) {
-            watchLarge(largeBytes.addAndGet(contentBytes));
+            watchLarge(contentBytes);
         }
         afterAppend(total);
     }
 
-    private void watchLarge(long queuedBytes) {
+    /** Earlier messages extend the deadline only up to the limit of pending bytes. With many subscriptions, it would otherwise be hours away. */
+    private void watchLarge(int contentBytes) {
+        long queuedBytes = largeBytes.addAndGet(contentBytes);
+        long millis = limits.transferMillis(Math.min(queuedBytes, Math.max(contentBytes, pendingMaxBytes)));
         long end = takenLargeBytes + queuedBytes;
         Runnable check = () -> {
             if (takenLargeBytes < end && !disposed) {
                 drop.accept(CloseReason.SLOW_CONSUMER_WRITE_DEADLINE);
             }
         };
-        var unused = loopContext.loop().schedule(check, limits.transferMillis(queuedBytes), TimeUnit.MILLISECONDS);
+        var unused = loopContext.loop().schedule(check, millis, TimeUnit.MILLISECONDS);
     }
 
     void flush() {
@@ -287,6 +294,7 @@ final class OutboundBuffer {
         largeBytes.addAndGet(-count);
         if (!next.isReadable()) {
             chunks.remove().release();
+            pendingBytes.setOpaque(pendingBytes.getPlain() - LARGE_OVERHEAD_BYTES);
         }
         return piece;
     }

@@ -166,6 +166,11 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
         return subscribed;
     }
 
+    /** The memory for the large messages that clients publish. */
+    public LargeMessageMemory.Usage largeMessages() {
+        return largeRequests.usage();
+    }
+
     /** A large request blocks the following ones until there is memory for it, because the service keeps it until it is in the log. */
     private boolean serve(Message request, Subscriber service) {
         int bytes = request.content().readableBytes();

@@ -54,4 +54,7 @@ public interface Publication {
 
     /** The message is not stored and will not be. Called on any thread; must not block. */
     void onRefused(Refusal reason);
+
+    /** The message is dropped before it has reached the log, and gets no answer. Called on any thread; must not block. */
+    default void onDropped() {}
 }

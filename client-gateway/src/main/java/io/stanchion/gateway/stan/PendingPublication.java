@@ -49,6 +49,9 @@ final class PendingPublication implements Publication {
     /** Holds the reply subject and the data. Empty once the record is written, because the publication then still waits for its ack. */
     private byte[] content;
 
+    /** A request of more than a megabyte, which keeps its memory reserved. */
+    private @Nullable ByteBuf largeRequest;
+
     private @Nullable ByteBuf largeData;
 
     PendingPublication(
@@ -89,8 +92,13 @@ final class PendingPublication implements Publication {
         return content;
     }
 
-    /** Makes this a large message. Takes over the reference to the buffer. */
-    void attach(ByteBuf data) {
+    /**
+     * Retains a large request until the record is written, even if its data was copied. Nothing else slows down the publishers of such requests.
+     *
+     * @param data a slice of the request; null if the data is not large
+     */
+    void retain(ByteBuf request, @Nullable ByteBuf data) {
+        largeRequest = request.retain();
         largeData = data;
     }
 
@@ -101,10 +109,16 @@ final class PendingPublication implements Publication {
 
     private void releaseContent() {
         content = NOTHING;
-        if (largeData != null) {
-            largeData.release();
+        if (largeRequest != null) {
+            largeRequest.release();
+            largeRequest = null;
             largeData = null;
         }
+    }
+
+    @Override
+    public void onDropped() {
+        releaseContent();
     }
 
     @Override

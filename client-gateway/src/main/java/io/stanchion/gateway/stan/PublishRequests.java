@@ -64,13 +64,17 @@ final class PublishRequests implements Subscriber {
 
     @Override
     public boolean deliver(Message message) {
-        if (message.content().readableBytes() <= LargeRecord.INLINE_BYTES_MAX) {
-            read(message, WireReader.of(message), null, false);
-        } else {
+        if (isLarge(message)) {
             LargePubMsg large = LargePubMsg.of(message);
             read(message, WireReader.of(large.fields()), large.data(), large.isTooLarge());
+        } else {
+            read(message, WireReader.of(message), null, false);
         }
         return true;
+    }
+
+    private static boolean isLarge(Message request) {
+        return request.content().readableBytes() > LargeRecord.INLINE_BYTES_MAX;
     }
 
     /** @param largeData the data if it is large; the reader has the other fields then */
@@ -126,8 +130,8 @@ final class PublishRequests implements Subscriber {
                 channel,
                 connIds.find(payload, fields.connIdStart, fields.connIdLength),
                 clients.find(payload, fields.clientIdStart, fields.clientIdLength));
-        if (largeData != null) {
-            publication.attach(largeData.retain());
+        if (isLarge(message)) {
+            publication.retain(message.content(), largeData);
         }
         order.submit(() -> log.publish(publication));
     }

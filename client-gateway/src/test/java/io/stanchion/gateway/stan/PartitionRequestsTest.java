@@ -3,6 +3,7 @@ package io.stanchion.gateway.stan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
@@ -112,6 +113,23 @@ class PartitionRequestsTest {
 
         assertThat(fixture.log.publications).extracting(Publication::channel).containsExactly("a.2", "a.1", "a.3");
         assertThat(fixture.log.last().hasCloseSession()).isTrue();
+    }
+
+    @Test
+    void shouldReturnTheMemoryOfAHeldLargePublishWhenTheServiceEnds() {
+        connect("new");
+        ByteBuf request = Unpooled.wrappedBuffer(message("new", "a.1")
+                .setData(ByteString.copyFrom(new byte[2 << 20]))
+                .build()
+                .toByteArray());
+        fixture.publish("_STAN.pub.test-cluster.a.1", null, 0, request);
+        assertThat(request.release()).isFalse();
+
+        fixture.service.close();
+        passTime();
+
+        assertThat(request.refCnt()).isZero();
+        assertThat(fixture.log.publications).isEmpty();
     }
 
     @Test

@@ -67,6 +67,20 @@ class PublishRequestsTest {
         }
     }
 
+    /** Its request is large, so a saturated log does not pause its publisher. Waiting for memory does. */
+    @Test
+    void shouldKeepTheMemoryOfAMessageOfExactlyAMegabyteUntilItIsWritten() throws Exception {
+        PubMsg message = PUBLISH.toBuilder()
+                .setData(ByteString.copyFrom(new byte[1 << 20]))
+                .build();
+        ByteBuf request = Unpooled.wrappedBuffer(message.toByteArray());
+        stan.publish(PUB, null, 0, request);
+
+        assertThat(request.release()).isFalse();
+        assertThat(record(onlyPublication())).isEqualTo(recordOf(message));
+        assertThat(request.refCnt()).isZero();
+    }
+
     @Test
     void shouldNameTheClientWhenThereIsNoConnectionId() {
         stan.ask(PUB, PUBLISH.toBuilder().clearConnId().build());

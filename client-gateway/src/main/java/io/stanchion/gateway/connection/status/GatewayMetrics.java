@@ -1,5 +1,6 @@
 package io.stanchion.gateway.connection.status;
 
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -9,9 +10,16 @@ import java.util.function.LongSupplier;
 public final class GatewayMetrics {
     private final ConcurrentHashMap.KeySetView<TrafficCounters, Boolean> loops = ConcurrentHashMap.newKeySet();
     private final LongSupplier connections;
+    private final LargeMessageMemory largeMessages;
 
-    public GatewayMetrics(LongSupplier connections) {
+    public GatewayMetrics(LongSupplier connections, LargeMessageMemory largeMessages) {
         this.connections = connections;
+        this.largeMessages = largeMessages;
+    }
+
+    /** The memory for the large messages that clients send. */
+    public LargeMessageMemory.Usage largeMessages() {
+        return largeMessages.usage();
     }
 
     public long connections() {

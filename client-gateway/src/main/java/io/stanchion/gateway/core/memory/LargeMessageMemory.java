@@ -74,6 +74,13 @@ public final class LargeMessageMemory {
         return reservation;
     }
 
+    public Usage usage() {
+        synchronized (lock) {
+            return new Usage(
+                    heldBytes, waiting.values().stream().mapToInt(Deque::size).sum());
+        }
+    }
+
     private void grant() {
         List<Reservation> granted = new ArrayList<>();
         synchronized (lock) {
@@ -116,6 +123,11 @@ public final class LargeMessageMemory {
         byUser.remove(owner, 0L);
         byAccount.merge(owner.account(), bytes, Long::sum);
         byAccount.remove(owner.account(), 0L);
+    }
+
+    /** @param waiting how many messages wait for memory */
+    public record Usage(long bytes, int waiting) {
+        public static final Usage NONE = new Usage(0, 0);
     }
 
     /** The memory for one message, or its place in the queue. */

@@ -1,6 +1,9 @@
 package io.stanchion.gateway.stan.metrics;
 
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Messages published to this node and delivered by it, with the bytes of their PubMsg and MsgProto. A rejected publish counts; so does
@@ -17,6 +20,7 @@ public final class StanCounters {
     private final LongAdder ignoredAcks = new LongAdder();
     private final LatencyHistogram publishLatency = new LatencyHistogram();
     private volatile boolean isOverlapping;
+    private final AtomicReference<@Nullable LargeMessageMemory> deliveryMemory = new AtomicReference<>();
 
     public void onPublish(int bytes) {
         messagesIn.increment();
@@ -45,6 +49,22 @@ public final class StanCounters {
 
     public void onAcksIgnored(long messages) {
         ignoredAcks.add(messages);
+    }
+
+    /** This node leads, and delivers large messages with this memory. */
+    public void onTermBegun(LargeMessageMemory memory) {
+        deliveryMemory.set(memory);
+    }
+
+    /** The next term may have begun already. */
+    public void onTermEnded(LargeMessageMemory memory) {
+        deliveryMemory.compareAndSet(memory, null);
+    }
+
+    /** The memory for the large messages that this node reads from its disk. */
+    public LargeMessageMemory.Usage largeDeliveries() {
+        LargeMessageMemory memory = deliveryMemory.get();
+        return memory == null ? LargeMessageMemory.Usage.NONE : memory.usage();
     }
 
     public void setOverlapping(boolean isNow) {

@@ -25,6 +25,9 @@ final class HeldRequests {
         void prepare(Runnable then);
 
         void release();
+
+        /** Frees what the request holds. May coincide with {@link #release}. */
+        default void drop() {}
     }
 
     private final Timers timers;
@@ -75,6 +78,7 @@ final class HeldRequests {
     /** Drops all requests without a response. Another leader may have stored later ones by now. */
     synchronized void close() {
         isClosed = true;
+        queues.values().forEach(queue -> queue.forEach(Request::drop));
         queues.clear();
     }
 

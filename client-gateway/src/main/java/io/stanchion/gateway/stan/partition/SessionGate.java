@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -174,6 +175,7 @@ final class SessionGate implements ReplicatedLog {
     /** Without a session it is released, too, and the state machine refuses it. */
     private final class Publish implements HeldRequests.Request {
         private final Publication publication;
+        private final AtomicBoolean isHeld = new AtomicBoolean(true);
 
         Publish(Publication publication) {
             this.publication = publication;
@@ -211,7 +213,16 @@ final class SessionGate implements ReplicatedLog {
             if (!hasSession(publication)) {
                 missing.add(id());
             }
-            log.publish(publication);
+            if (isHeld.getAndSet(false)) {
+                log.publish(publication);
+            }
+        }
+
+        @Override
+        public void drop() {
+            if (isHeld.getAndSet(false)) {
+                publication.onDropped();
+            }
         }
     }
 

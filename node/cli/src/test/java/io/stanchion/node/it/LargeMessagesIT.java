@@ -126,6 +126,31 @@ class LargeMessagesIT {
 
     @Test
     @Order(5)
+    void shouldLetAnOperatorPublishUpToMaxPayload() throws Exception {
+        TestNode node = cluster.awaitFollower();
+        String text = "0123456".repeat(300_000);
+
+        assertThat(Shell.run(node, "publish", "manual", text).out()).isEqualTo("published 1 message to channel manual");
+        assertThat(Shell.run(node, "publish", "manual", text + text).err())
+                .startsWith("a message has 4200000 bytes, and the most");
+        awaitPayloads(
+                subscribe(clients.open("reader", node), "manual", options()),
+                List.of(text.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    @Test
+    @Order(6)
+    void shouldHoldNoMemoryWhenAllIsDelivered() {
+        for (TestNode node : cluster.nodes()) {
+            await().untilAsserted(() -> assertThat(node.metrics())
+                    .filteredOn(line -> line.startsWith("stanchion_large_messages_"))
+                    .hasSize(6)
+                    .allMatch(line -> line.endsWith(" 0.0")));
+        }
+    }
+
+    @Test
+    @Order(7)
     void shouldDeliverStoredMessagesAfterTheLimitWasLoweredAndTheLeaderHasDied() throws Exception {
         TestNode follower = cluster.awaitFollower();
         StreamingConnection session = clients.open("survivor", follower);

@@ -1,6 +1,7 @@
 package io.stanchion.node.cluster;
 
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.node.cluster.membership.ConfiguredMembers;
@@ -374,5 +375,10 @@ public final class ClusterLinks implements Membership.Peers, QuorumMonitor.Conta
             open.close();
         }
         channels.close();
+    }
+
+    /** The memory for the large messages that other nodes send. */
+    public LargeMessageMemory.Usage largeMessages() {
+        return mesh.largeMessages().usage();
     }
 }

@@ -78,6 +78,7 @@ final class DeliveryRunner {
         this.page = new DeliveryPage(reader);
         this.large = new LargeDeliveries(reader, loader.threads(), mailbox::post, this::resume);
         this.prefetcher = prefetcher;
+        counters.onTermBegun(large.memory());
     }
 
     Prefetcher prefetcher() {
@@ -247,6 +248,7 @@ final class DeliveryRunner {
         backpressured.clear();
         loader.close();
         page.clear();
+        counters.onTermEnded(large.memory());
     }
 
     private void deliverPage(Backlog backlog, MessageBus bus) {

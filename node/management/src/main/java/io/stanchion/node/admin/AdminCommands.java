@@ -2,7 +2,6 @@ package io.stanchion.node.admin;
 
 import static io.stanchion.node.admin.HumanFormat.count;
 
-import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.ChannelNames;
 import io.stanchion.node.audit.AuditLog;
@@ -20,7 +19,6 @@ import io.stanchion.proto.admin.MoveDurableRequest;
 import io.stanchion.proto.admin.PublishRequest;
 import io.stanchion.proto.admin.PurgeRequest;
 import io.stanchion.proto.admin.Refused;
-import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.CloseSessionProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.CreateChannelProto;
@@ -28,17 +26,13 @@ import io.stanchion.proto.command.DeleteChannelProto;
 import io.stanchion.proto.command.DeleteDurableProto;
 import io.stanchion.proto.command.EndImportProto;
 import io.stanchion.proto.command.MoveDurableProto;
-import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.PurgeChannelProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RemovalReply;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -60,15 +54,6 @@ public final class AdminCommands {
     /** The log refuses work that has waited 25 s for a leader. That answer is certain, so it is worth waiting for. */
     private static final long ANSWER_SECONDS = 28;
 
-    /** Larger messages need a streaming client. */
-    private static final int MESSAGE_BYTES_MAX = 1 << 20;
-
-    /** Space for the names that a delivery carries besides the payload. */
-    private static final int NAMES_BYTES_MAX = 1 << 10;
-
-    /** All messages of a request become one entry of the log. */
-    private static final int PUBLISH_BYTES_MAX = 2 << 20;
-
     /** Each pattern is checked when a channel is created, and the row that holds them is written very often. */
     private static final int PATTERNS_MAX = 100;
 
@@ -77,13 +62,13 @@ public final class AdminCommands {
     private final FeatureLevelUpgrader level;
     private final ReplicaView replica;
     private final Supplier<Refusal.Code> publishRefusal;
-    private final IntSupplier deliveryBytesMax;
+    private final IntSupplier payloadBytesMax;
     private final Supplier<Set<String>> accounts;
 
     /**
      * @param level the feature level of the cluster; some operations need a minimum level
      * @param publishRefusal why nothing can be published at present
-     * @param deliveryBytesMax the largest message that can be delivered
+     * @param payloadBytesMax the limit for a message with its names
      * @param accounts names of those that have channels, without the home account
      */
     public AdminCommands(
@@ -92,14 +77,14 @@ public final class AdminCommands {
             FeatureLevelUpgrader level,
             ReplicaView replica,
             Supplier<Refusal.Code> publishRefusal,
-            IntSupplier deliveryBytesMax,
+            IntSupplier payloadBytesMax,
             Supplier<Set<String>> accounts) {
         this.replicated = replicated;
         this.opening = opening;
         this.level = level;
         this.replica = replica;
         this.publishRefusal = publishRefusal;
-        this.deliveryBytesMax = deliveryBytesMax;
+        this.payloadBytesMax = payloadBytesMax;
         this.accounts = accounts;
     }
 
@@ -126,7 +111,9 @@ public final class AdminCommands {
         String who = request.getCaller() + " (" + request.getAddress() + ")";
         try {
             String done = make(request, answer);
-            AuditLog.note(who, done);
+            if (!done.isEmpty()) {
+                AuditLog.note(who, done);
+            }
             return answer.addParagraphs(done).build();
         } catch (AdminException e) {
             AuditLog.note(who, request.getRequestCase() + " was refused: " + e.getMessage());
@@ -134,7 +121,7 @@ public final class AdminCommands {
         }
     }
 
-    /** Returns what was done. */
+    /** Returns what was done; empty for a part of a message that is not complete yet. */
     private String make(AdminRequest request, AdminReply.Builder answer) throws AdminException, InterruptedException {
         return switch (request.getRequestCase()) {
             case PUBLISH -> publish(request.getPublish());
@@ -306,49 +293,19 @@ public final class AdminCommands {
                     StanErrors.of(
                             Refusal.newBuilder().setCode(publishRefusal.get()).build()));
         }
-        List<ByteString> payloads = new ArrayList<>(request.getPayloadsList());
-        request.getTextsList().asByteStringList().forEach(payloads::add);
-        checkSize(request, payloads);
-        ByteString.Output records = ByteString.newOutput();
-        try {
-            for (ByteString payload : payloads) {
-                MsgProto.newBuilder().setData(payload).build().writeDelimitedTo(records);
-            }
-        } catch (IOException e) {
-            throw new IllegalStateException(e); // memory does no IO
-        }
-        AppendProto append = AppendProto.newBuilder()
-                .setChannel(channel)
-                .addPublishers(PublisherProto.newBuilder().setAdmin(true).setCount(payloads.size()))
-                .setRecords(records.toByteString())
-                .build();
-        ReplyProto reply = append(channel, CommandProto.newBuilder().setAppend(append));
-        refuse(reply, channel, "");
-        if (reply.getAppend().getRefusedCount() > 0) {
-            throw new AdminException(
-                    Refused.OTHER, StanErrors.of(reply.getAppend().getRefused(0).getRefusal()));
-        }
-        return "published " + count(payloads.size(), "message") + " to channel " + channel;
-    }
-
-    private void checkSize(PublishRequest request, List<ByteString> payloads) throws AdminException {
-        if (payloads.isEmpty()) {
-            throw new AdminException(Refused.INVALID, "there is no message to publish");
-        }
-        int max = Math.min(MESSAGE_BYTES_MAX, deliveryBytesMax.getAsInt()) - NAMES_BYTES_MAX;
-        for (ByteString payload : payloads) {
-            if (payload.size() > max) {
+        PublishCommands publish = PublishCommands.of(request, payloadBytesMax.getAsInt());
+        for (CommandProto command : publish.commands()) {
+            ReplyProto reply = append(channel, command.toBuilder());
+            refuse(reply, channel, "");
+            if (reply.getAppend().getRefusedCount() > 0) {
                 throw new AdminException(
-                        Refused.INVALID,
-                        "a message has " + payload.size() + " bytes, and the most that can be published are " + max);
+                        Refused.OTHER,
+                        StanErrors.of(reply.getAppend().getRefused(0).getRefusal()));
             }
         }
-        if (request.getSerializedSize() > PUBLISH_BYTES_MAX) {
-            throw new AdminException(
-                    Refused.INVALID,
-                    "one request can publish " + PUBLISH_BYTES_MAX + " bytes, and this one has "
-                            + request.getSerializedSize() + "; send fewer messages at a time");
-        }
+        return publish.messages() == 0
+                ? ""
+                : "published " + count(publish.messages(), "message") + " to channel " + channel;
     }
 
     // Durables and clients

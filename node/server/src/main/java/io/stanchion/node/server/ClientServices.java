@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.net.GatewayConfig;
@@ -48,6 +49,7 @@ import io.stanchion.node.server.external.ClientAccess;
 import io.stanchion.node.server.external.ExternalClientAccess;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
@@ -295,7 +297,7 @@ final class ClientServices {
                 level,
                 replica.machine().view(),
                 replica::adminPublishRefusal,
-                bus::payloadMaxBytes,
+                this::adminPayloadMaxBytes,
                 () -> moreStreaming);
         NodeStatusCollector nodeStatusCollector = new NodeStatusCollector(
                 config.streaming().clusterId(),
@@ -463,5 +465,18 @@ final class ClientServices {
 
     StanCounters counters() {
         return counters;
+    }
+
+    /** The memory for the large messages that clients send. */
+    LargeMessageMemory.Usage largeMessages() {
+        return bus instanceof ExternalNats nats
+                ? nats.largeMessages()
+                : gateway.metrics().largeMessages();
+    }
+
+    /** A low {@code max_payload} does not restrict operators. */
+    private int adminPayloadMaxBytes() {
+        int configured = Math.max(gateway.limits().payloadMaxBytes(), LargeRecord.INLINE_BYTES_MAX);
+        return Math.min(bus.payloadMaxBytes(), configured);
     }
 }

@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -22,6 +23,7 @@ import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -215,5 +217,16 @@ record RunningNodeView(
     @Override
     public GatewayMetrics gateway() {
         return clients.gateway().metrics();
+    }
+
+    @Override
+    public Map<String, LargeMessageMemory.Usage> largeMessages() {
+        return Map.of(
+                "clients",
+                clients.largeMessages(),
+                "disk",
+                streaming().largeDeliveries(),
+                "nodes",
+                links.largeMessages());
     }
 }

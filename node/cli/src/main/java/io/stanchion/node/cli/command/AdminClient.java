@@ -111,11 +111,14 @@ final class AdminClient {
     }
 
     AdminReply change(AdminConnection connection, AdminRequest.Builder change) throws IOException {
-        AdminRequest request = signed(change);
-        AdminReply reply =
-                accepted(connection.change((calls, node) -> calls.sendAdminRequest(node.host(), node.port(), request)));
+        AdminReply reply = changeSilently(connection, change);
         out().println(TextWrapper.of(reply.getParagraphsList()));
         return reply;
+    }
+
+    AdminReply changeSilently(AdminConnection connection, AdminRequest.Builder change) throws IOException {
+        AdminRequest request = signed(change);
+        return accepted(connection.change((calls, node) -> calls.sendAdminRequest(node.host(), node.port(), request)));
     }
 
     /** Makes a destructive change, if the operator agrees to its effect. */

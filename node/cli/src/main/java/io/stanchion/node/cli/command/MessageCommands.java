@@ -4,8 +4,11 @@ import static io.stanchion.node.admin.HumanFormat.count;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.node.cli.connection.AdminConnection;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.Upload;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
+import io.stanchion.proto.admin.MessagePart;
 import io.stanchion.proto.admin.PeekRequest;
 import io.stanchion.proto.admin.PublishRequest;
 import io.stanchion.proto.admin.StoredMessage;
@@ -111,8 +114,27 @@ final class MessageCommands {
     }
 
     int publish(String channel, String text) {
-        return adminClient.change(
-                request(PublishRequest.newBuilder().setChannel(channel).addPayloads(ByteString.copyFromUtf8(text))));
+        return adminClient.run(() -> publishAlone(adminClient.connection(), channel, ByteString.copyFromUtf8(text)));
+    }
+
+    private void publishAlone(AdminConnection connection, String channel, ByteString payload) throws IOException {
+        PublishRequest.Builder publish = PublishRequest.newBuilder().setChannel(channel);
+        if (payload.size() <= LargeRecord.INLINE_BYTES_MAX) {
+            adminClient.change(connection, request(publish.addPayloads(payload)));
+            return;
+        }
+        Upload upload = Upload.of(payload.size());
+        MessagePart.Builder part =
+                MessagePart.newBuilder().setUpload(upload.number()).setBytes(upload.bytes());
+        for (int offset = 0; offset < upload.bytes(); offset += Upload.CHUNK_BYTES) {
+            int end = offset + upload.chunkBytes(offset);
+            publish.setPart(part.setOffset(offset)).clearPayloads().addPayloads(payload.substring(offset, end));
+            if (end < upload.bytes()) {
+                adminClient.changeSilently(connection, request(publish));
+            } else {
+                adminClient.change(connection, request(publish));
+            }
+        }
     }
 
     /** Publishes each line as a message. */
@@ -129,8 +151,12 @@ final class MessageCommands {
                     page.clearPayloads();
                     bytes = 0;
                 }
-                page.addPayloads(payload);
-                bytes += payload.size();
+                if (payload.size() > PUBLISH_BYTES_MAX) {
+                    publishAlone(connection, channel, payload);
+                } else {
+                    page.addPayloads(payload);
+                    bytes += payload.size();
+                }
             }
             if (page.getPayloadsCount() > 0) {
                 adminClient.change(connection, request(page));

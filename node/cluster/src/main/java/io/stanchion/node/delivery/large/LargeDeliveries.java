@@ -53,6 +53,10 @@ public final class LargeDeliveries {
         this.onIdle = onIdle;
     }
 
+    public LargeMessageMemory memory() {
+        return memory;
+    }
+
     /** Whether nothing else may be sent to this subscription at present. */
     public boolean isBusy(long subscription) {
         return !bySubscription.isEmpty() && bySubscription.containsKey(subscription);

@@ -426,7 +426,7 @@ public final class PeerMesh implements AutoCloseable {
     }
 
     /** For the large messages that other nodes send. */
-    LargeMessageMemory largeMessages() {
+    public LargeMessageMemory largeMessages() {
         return largeMessages;
     }
 }

@@ -152,7 +152,6 @@ public final class Settings {
             ValueTypes.size(64, 1 * MIB),
             4 * KIB,
             "length of a protocol line");
-    // A message has to fit into one entry of the Raft log.
     public static final Setting<Long> MAX_PAYLOAD =
             top(ReloadScope.CLIENTS, "max_payload", ValueTypes.size(1, 64 * MIB), 1 * MIB, "size of a message");
     public static final Setting<Long> MAX_PENDING =

@@ -3,6 +3,7 @@ package io.stanchion.node.monitor.metrics;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.stanchion.gateway.core.memory.LargeMessageMemory.Usage;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.node.monitor.metrics.MetricFamilies.Labelled;
 import io.stanchion.node.monitor.page.NodeInfo;
@@ -51,6 +52,7 @@ final class LabelledCollector implements MultiCollector {
                 "When the next authority in tls.ca_file expires, Unix time",
                 clientAuthorityEnd(),
                 Instant::getEpochSecond);
+        largeMessages(families);
         boolean isOn = nodeInfo.metricsMax() > 0 && node.outdatedReason().isEmpty();
         List<ChannelStatus> channels =
                 isOn ? node.replica().channels(0, Integer.MAX_VALUE).items() : List.of();
@@ -58,6 +60,17 @@ final class LabelledCollector implements MultiCollector {
         ofChannels.collect(channels, subscriptions, families);
         asExporter.collect(first(channels), first(subscriptions), families);
         return families.build();
+    }
+
+    private void largeMessages(MetricFamilies families) {
+        List<Labelled<Usage>> sources = new ArrayList<>();
+        node.largeMessages()
+                .forEach(
+                        (source, usage) -> sources.add(new Labelled<>(MetricFamilies.labels("source", source), usage)));
+        families.gauge(
+                "stanchion_large_messages_bytes", "Memory reserved for messages above 1 MB", sources, Usage::bytes);
+        families.gauge(
+                "stanchion_large_messages_waiting", "Messages that wait for that memory", sources, Usage::waiting);
     }
 
     private <T> List<T> first(List<T> all) {

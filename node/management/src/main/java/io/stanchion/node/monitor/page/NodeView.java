@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -16,6 +17,7 @@ import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -122,4 +124,9 @@ public interface NodeView {
     List<PeerStatus> peers();
 
     StanCounters streaming();
+
+    /** The memory for large messages, by the name of their source. */
+    default Map<String, LargeMessageMemory.Usage> largeMessages() {
+        return Map.of();
+    }
 }
