@@ -55,6 +55,6 @@ public interface Publication {
     /** The message is not stored and will not be. Called on any thread; must not block. */
     void onRefused(Refusal reason);
 
-    /** The message is dropped before it has reached the log, and gets no answer. Called on any thread; must not block. */
+    /** The message does not reach the log, and gets no response. Frees its {@link #largeData}. Called on any thread; must not block. */
     default void onDropped() {}
 }

@@ -117,11 +117,6 @@ final class PendingPublication implements Publication {
     }
 
     @Override
-    public void onDropped() {
-        releaseContent();
-    }
-
-    @Override
     public String channel() {
         return channel.fullName();
     }
@@ -196,6 +191,12 @@ final class PendingPublication implements Publication {
         if (ackTo != null) {
             replies.send(ackTo, login, ack);
         }
+        order.onAnswered();
+    }
+
+    @Override
+    public void onDropped() {
+        releaseContent();
         order.onAnswered();
     }
 

@@ -116,23 +116,6 @@ class PartitionRequestsTest {
     }
 
     @Test
-    void shouldReturnTheMemoryOfAHeldLargePublishWhenTheServiceEnds() {
-        connect("new");
-        ByteBuf request = Unpooled.wrappedBuffer(message("new", "a.1")
-                .setData(ByteString.copyFrom(new byte[2 << 20]))
-                .build()
-                .toByteArray());
-        fixture.publish("_STAN.pub.test-cluster.a.1", null, 0, request);
-        assertThat(request.release()).isFalse();
-
-        fixture.service.close();
-        passTime();
-
-        assertThat(request.refCnt()).isZero();
-        assertThat(fixture.log.publications).isEmpty();
-    }
-
-    @Test
     void shouldNotEndANewSessionWithTheHeldCloseOfTheLastOne() {
         publish("new", "a.1");
         close("new");
@@ -236,6 +219,23 @@ class PartitionRequestsTest {
         assertThat(fixture.log.publications)
                 .hasSize(101 - fixture.answers.size())
                 .hasSizeBetween(40, 68);
+    }
+
+    @Test
+    void shouldFreeALargeMessageThatWaitsForItsSessionWhenTheServiceEnds() {
+        ByteBuf large = Unpooled.wrappedBuffer(message("new", "a.1")
+                .setData(ByteString.copyFrom(new byte[2 << 20]))
+                .build()
+                .toByteArray());
+        fixture.publish("_STAN.pub.test-cluster.a.1", ServiceFixture.INBOX, 0, large);
+        assertThat(large.release()).as("freed while it waits").isFalse();
+
+        fixture.service.close();
+        passTime();
+
+        assertThat(large.refCnt()).isZero();
+        assertThat(fixture.log.publications).isEmpty();
+        assertThat(fixture.answers).isEmpty();
     }
 
     private void own(String... patterns) {

@@ -26,7 +26,7 @@ final class HeldRequests {
 
         void release();
 
-        /** Frees what the request holds. May coincide with {@link #release}. */
+        /** Frees what the request keeps. May be called during or after {@link #release}. */
         default void drop() {}
     }
 

@@ -181,7 +181,7 @@ final class SessionGate implements ReplicatedLog {
             this.publication = publication;
         }
 
-        /** A record is kept with the rest of its request, which adds a quarter at most. Names are kept as text. */
+        /** A record is kept with the rest of its request, which adds a quarter at most. Names are kept as text. Large data has its own limit. */
         @Override
         public long bytes() {
             int names = publication.channel().length() + publication.publisher().length();

@@ -10,12 +10,19 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.PeerSecurity;
 import io.stanchion.node.peer.PeerAddress;
+import io.stanchion.testkit.LoopbackPorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Which cluster an operator means who names no node. */
 class LocalNodesTest {
+    private static final String PARTITIONED = "shop";
+
     private static Running node(String clusterId, String nodeId, int peerPort, String listenHost) {
         Member self = new Member(nodeId, "10.0.0.1", peerPort, peerPort + 1);
         Member other = new Member("other", "10.0.0.9", 6222, 6223);
@@ -27,15 +34,20 @@ class LocalNodesTest {
     }
 
     private static Running running(long pid, String clusterId, List<Member> members, String listenHost) {
+        return running(pid, clusterId, members, listenHost, Path.of("/nowhere/data"));
+    }
+
+    private static Running running(long pid, String clusterId, List<Member> members, String listenHost, Path data) {
         NodeContact contact = new NodeContact(
                 clusterId,
                 members.get(0),
                 members,
-                members.size() == 1,
+                members.get(0).peerPort() == 0,
+                clusterId.equals(PARTITIONED),
                 listenHost,
                 PeerSecurity.NONE,
                 NodeConfig.Store.FILE,
-                Path.of("/nowhere/data"));
+                data);
         return Running.of(pid, contact, TrustedUsers.ofCommand(null));
     }
 
@@ -46,6 +58,19 @@ class LocalNodesTest {
         assertThat(found.addresses())
                 .containsExactly(new PeerAddress("", "10.0.0.1", 6222), new PeerAddress("", "127.0.0.1", 7222));
         assertThat(found.how()).contains("node a of orders (process 7, 10.0.0.1:6222)");
+    }
+
+    @Test
+    void shouldWaitForTheTakeoverInsteadOfAskingADeadMember(@TempDir Path data) throws Exception {
+        List<Member> alone = List.of(new Member("alone", "127.0.0.1", 0, 0));
+        Files.createFile(data.resolve("ft-lock"));
+        try (ServerSocket active = new ServerSocket(LoopbackPorts.free(1), 0, InetAddress.getLoopbackAddress())) {
+            Files.writeString(data.resolve("admin-address"), active.getLocalPort() + " " + "ab".repeat(32));
+
+            assertThat(running(0, "c", alone, "127.0.0.1", data).address().port())
+                    .isEqualTo(active.getLocalPort());
+        }
+        assertThat(running(0, "c", alone, "127.0.0.1", data).isStarting()).isTrue();
     }
 
     @Test
@@ -64,10 +89,20 @@ class LocalNodesTest {
     }
 
     @Test
+    void shouldAskAllNodesOfAClusterWithoutAListOfPeers() throws Exception {
+        List<Running> both = List.of(
+                running(7, "orders", List.of(new Member("a", "10.0.0.1", 6222, 6223)), "0.0.0.0"),
+                running(8, "orders", List.of(new Member("b", "10.0.0.1", 7222, 7223)), "0.0.0.0"));
+
+        assertThat(LocalNodes.choose(both).addresses()).hasSize(2);
+    }
+
+    @Test
     void shouldNotTakeTwoPartitionsForOneCluster() {
         List<Member> members =
                 List.of(new Member("a", "10.0.0.1", 7222, 7223), new Member("b", "10.0.0.2", 7222, 7223));
-        List<Running> both = List.of(node("shop", "a", 6222, "0.0.0.0"), running(9, "shop", members, "0.0.0.0"));
+        List<Running> both =
+                List.of(node(PARTITIONED, "a", 6222, "0.0.0.0"), running(9, PARTITIONED, members, "0.0.0.0"));
 
         assertThatThrownBy(() -> LocalNodes.chooseAny(both)).hasMessageContaining("several clusters");
     }
