@@ -159,6 +159,44 @@ class AutoConfigurationIT {
         }
     }
 
+    @Test
+    @Soak
+    void shouldFoundNoClusterBesideOneThatItHearsOfButCannotReach() throws Exception {
+        try (CoreNatsServer nats = new CoreNatsServer()) {
+            a.streaming = nats.setting();
+            b.streaming = nats.setting();
+            a.start(FOUNDER);
+            awaitCluster(a);
+
+            b.start("bootstrap: true, secret: \"not the secret of the cluster\"");
+
+            await().until(b::state, state -> state.contains("announces " + a.address()));
+            a.kill();
+            awaitCluster(b);
+        }
+    }
+
+    @Test
+    @Soak
+    void shouldKeepItsMessagesWhenThePeersAreDeletedAndAllRaftPortsChange() throws Exception {
+        String peers = nodes.stream()
+                .map(node -> node.name + "=" + node.address() + ":" + (node.ports.peer() + 1))
+                .collect(Collectors.joining("\", \"", "peers: [\"", "\"]"));
+        for (Node node : nodes) {
+            node.start("node_id: " + node.name + ", " + peers);
+        }
+        await().until(() -> nodes.stream().allMatch(Node::isReady));
+        publish(a);
+        stopAll();
+
+        for (Node node : nodes) {
+            node.start("raft_port: " + TestPorts.free().peer());
+        }
+
+        await().until(() -> nodes.stream().allMatch(Node::isReady));
+        awaitMessages(1, a, b, c);
+    }
+
     /** Leaves a cluster with one message. */
     private void startThree(String ofA, String ofB, String ofC) throws Exception {
         c.start(ofC, a);

@@ -26,9 +26,13 @@ final class Dialer {
     /** A name may get further addresses, so even a known one is called again. */
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A stranger can announce ever new names, each with many silent addresses. */
+    static final int ANNOUNCED_CALLS_MAX = 64;
+
     private final Exchange exchange;
     private final Predicate<NodeReport> isLinked;
     private final Map<HostPort, Target> targets = new HashMap<>();
+    private int calls;
 
     /** Sends this node's report to one address, and returns the answer. Blocks. */
     interface Exchange {
@@ -48,18 +52,39 @@ final class Dialer {
         this.isLinked = isLinked;
     }
 
-    /** Starts the attempts that are due, and forgets all other addresses. Returns at once. */
-    synchronized void dial(Set<HostPort> addresses) {
-        targets.entrySet().removeIf(each -> !each.getValue().isCalling && !addresses.contains(each.getKey()));
-        for (HostPort address : addresses) {
-            Target target = targets.computeIfAbsent(address, any -> new Target());
-            if (isDue(target)) {
-                target.isCalling = true;
-                Thread thread = new Thread(() -> attempt(address, target), "discovery");
-                thread.setDaemon(true);
-                thread.start();
+    /**
+     * Starts the attempts that are due, and forgets all other addresses. Returns at once.
+     *
+     * @param known from the configuration and from other nodes
+     * @param announced from anybody; these wait while many attempts are under way
+     */
+    synchronized void dial(Set<HostPort> known, Set<HostPort> announced) {
+        targets.entrySet()
+                .removeIf(each -> !each.getValue().isCalling
+                        && !known.contains(each.getKey())
+                        && !announced.contains(each.getKey()));
+        known.forEach(this::dialIfDue);
+        for (HostPort address : announced) {
+            if (calls < ANNOUNCED_CALLS_MAX) {
+                dialIfDue(address);
             }
         }
+    }
+
+    private void dialIfDue(HostPort address) {
+        Target target = targets.computeIfAbsent(address, any -> new Target());
+        if (isDue(target)) {
+            target.isCalling = true;
+            calls++;
+            Thread thread = new Thread(() -> attempt(address, target), "discovery");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    /** The number of attempts that are under way. */
+    synchronized int calls() {
+        return calls;
     }
 
     private boolean isDue(Target target) {
@@ -87,6 +112,7 @@ final class Dialer {
     }
 
     private synchronized void end(Target target, List<NodeReport> answers) {
+        calls--;
         target.isCalling = false;
         target.wasTried = true;
         target.triedNanos = System.nanoTime();

@@ -53,11 +53,7 @@ public final class Discovery implements AutoCloseable {
     private final Dialer dialer;
     private final KnownCluster cluster;
     private final Sightings sightings = new Sightings();
-    private final Hints reported = new Hints();
-
-    /** Separate from {@link #reported}, which clients of the NATS server must not be able to fill. */
-    private final Hints announced = new Hints();
-
+    private final Hints<HostPort> reported = new Hints<>();
     private volatile @Nullable Announcements announcements;
     private volatile long searchNanos = System.nanoTime();
     private long polls;
@@ -108,13 +104,30 @@ public final class Discovery implements AutoCloseable {
         SecondCluster.refuseIfMarked(data.root());
         if (isOn() && (data.hasLog() || !isNewcomer())) {
             cluster.resume();
+            if (cluster.members().isEmpty()) {
+                resumeFromLog();
+            }
         }
+    }
+
+    /** A node that had a list of peers until now must report its cluster from the start, or a candidate would found another. */
+    private void resumeFromLog() throws IOException {
+        List<GroupMember> members;
+        try {
+            members = data.members();
+        } catch (IOException e) {
+            log.debug("could not read the members from the Raft log: {}", e.getMessage());
+            return; // the start deals with a corrupt log
+        }
+        cluster.follow(members);
     }
 
     /** Also finds nodes through an external NATS server. */
     public void announceOn(MessageBus nats) {
         if (isOn()) {
-            announcements = new Announcements(nats, data.clusterId(), Sightings.addressOf(self.toProto()), announced);
+            Announcements.Sender sender =
+                    new Announcements.Sender(Sightings.addressOf(self.toProto()), data.directoryId());
+            announcements = new Announcements(nats, data.clusterId(), sender);
         }
     }
 
@@ -131,14 +144,18 @@ public final class Discovery implements AutoCloseable {
         } catch (IOException e) {
             events.onFault("cannot remember the other nodes", e);
         }
-        dialer.dial(addresses());
+        dialer.dial(addresses(), announced());
+    }
+
+    private synchronized Set<HostPort> announced() {
+        Announcements nats = announcements;
+        return nats == null || isStopped ? Set.of() : nats.addresses(System.nanoTime());
     }
 
     private synchronized Set<HostPort> addresses() {
         long now = System.nanoTime();
         Set<HostPort> all = new HashSet<>(settings.seeds());
         all.addAll(reported.current(now));
-        all.addAll(announced.current(now));
         cluster.members().stream()
                 .filter(member -> !member.nodeId().equals(self.nodeId()))
                 .forEach(member -> all.add(Sightings.addressOf(member.toProto())));
@@ -214,10 +231,8 @@ public final class Discovery implements AutoCloseable {
         Stream.concat(Stream.of(other.getSelf()), other.getContactsList().stream())
                 .forEach(node -> reported.add(Sightings.addressOf(node), now));
         other.getMembersList().forEach(node -> reported.add(Sightings.addressOf(node), now));
-        // A copy of a data directory must not take the place of the running original.
-        if (!links.isConnected().test(other.getSelf().getNodeId())) {
-            cluster.relocate(GroupMember.of(other.getSelf()));
-        }
+        GroupMember sender = GroupMember.of(other.getSelf());
+        cluster.relocate(sender, links.isConnected().test(sender.nodeId()));
     }
 
     private boolean isOwn(NodeReport report) {
@@ -295,12 +310,17 @@ public final class Discovery implements AutoCloseable {
 
     private String obstacleToFounding(long nowNanos) {
         Optional<NodeReport> rival = sightings.candidateBefore(data.directoryId());
-        int missing = nodesExpected() - 1 - sightings.recent(nowNanos).size();
+        List<NodeReport> met = sightings.recent(nowNanos);
+        int missing = nodesExpected() - 1 - met.size();
+        Announcements nats = announcements;
+        String unmet = nats == null ? "" : nats.obstacleToFounding(met, nowNanos);
         if (rival.isPresent()) {
             return "waiting for " + Sightings.nameOf(rival.get())
                     + " to found the cluster: it has -cluster_bootstrap too; if it is gone for good, restart this node";
         } else if (!hasWaited() || !dialer.hasTried(addresses())) {
             return "looking for a cluster " + where() + " before founding one";
+        } else if (!unmet.isEmpty()) {
+            return unmet;
         } else if (missing > 0) {
             return "waiting for " + missing + " more of the nodes " + where()
                     + " before founding a cluster; to begin with fewer, set -cluster_bootstrap_expect";
@@ -345,7 +365,9 @@ public final class Discovery implements AutoCloseable {
         if (cluster.groupId().isEmpty()) {
             cluster.found(self.withRaftId(data.raftId()));
         }
-        boolean hasLooked = dialer.hasTried(addresses()) || hasWaited();
+        // Without seeds, other nodes need time to call or to announce themselves.
+        boolean hasLooked =
+                hasWaited() || (announcements == null && !settings.seeds().isEmpty() && dialer.hasTried(addresses()));
         giveWayIfSecond();
         SecondCluster.refuseIfMarked(data.root());
         return hasLooked;

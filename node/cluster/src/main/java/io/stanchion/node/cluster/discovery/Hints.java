@@ -1,27 +1,36 @@
 package io.stanchion.node.cluster.discovery;
 
-import io.stanchion.node.config.type.HostPort;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Addresses at which there may be a node. Their number is limited, and each expires unless it is repeated. Thread-safe. */
-final class Hints {
-    static final int ADDRESSES_MAX = 64;
+/** Says where there may be nodes. The number of hints is limited, and each expires unless it is repeated. Thread-safe. */
+final class Hints<T> {
+    static final int HINTS_MAX = 64;
     static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Map<HostPort, Long> addedNanos = new HashMap<>();
+    private final Map<T, Long> addedNanos = new HashMap<>();
+    private boolean hasDropped;
+    private long droppedNanos;
 
-    /** Drops a new address if the limit is reached. */
-    synchronized void add(HostPort address, long nowNanos) {
-        if (addedNanos.size() < ADDRESSES_MAX || addedNanos.containsKey(address)) {
-            addedNanos.put(address, nowNanos);
+    /** Drops a new hint if the limit is reached. */
+    synchronized void add(T hint, long nowNanos) {
+        if (addedNanos.size() < HINTS_MAX || addedNanos.containsKey(hint)) {
+            addedNanos.put(hint, nowNanos);
+        } else {
+            hasDropped = true;
+            droppedNanos = nowNanos;
         }
     }
 
-    synchronized Set<HostPort> current(long nowNanos) {
+    synchronized Set<T> current(long nowNanos) {
         addedNanos.values().removeIf(added -> nowNanos - added >= LIFETIME_NANOS);
         return Set.copyOf(addedNanos.keySet());
+    }
+
+    /** Whether a hint was dropped that would still be current. */
+    synchronized boolean isIncomplete(long nowNanos) {
+        return hasDropped && nowNanos - droppedNanos < LIFETIME_NANOS;
     }
 }

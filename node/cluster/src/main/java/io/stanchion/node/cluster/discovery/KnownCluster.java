@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The cluster of this node, with the present addresses of its members. Each change is on disk before it takes effect. The caller
@@ -51,10 +52,17 @@ final class KnownCluster {
         update(members);
     }
 
-    /** Takes the address that a member has reported for itself. Ignores a node that is no member. */
-    void relocate(GroupMember moved) throws IOException {
+    /**
+     * Takes the address that a member has reported for itself. Ignores a node that is no member.
+     *
+     * @param isConnected whether the member answers at its known peer port. Then only its Raft port may change: a copy of its data directory
+     *     must not take the place of the running original
+     */
+    void relocate(GroupMember moved, boolean isConnected) throws IOException {
+        Predicate<GroupMember> isReplaced = member -> member.raftId().equals(moved.raftId())
+                && (!isConnected || (member.host().equals(moved.host()) && member.peerPort() == moved.peerPort()));
         update(present.members().stream()
-                .map(member -> member.raftId().equals(moved.raftId()) ? moved : member)
+                .map(member -> isReplaced.test(member) ? moved : member)
                 .toList());
     }
 

@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.NodeReport;
+import io.stanchion.raftsm.ratis.GroupMember;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,14 +55,43 @@ class DiscoveryRulesTest {
 
     @Test
     void shouldKeepALimitedNumberOfHintsForALimitedTime() {
-        Hints hints = new Hints();
-        for (int port = 1; port <= 2 * Hints.ADDRESSES_MAX; port++) {
+        Hints<HostPort> hints = new Hints<>();
+        for (int port = 1; port <= 2 * Hints.HINTS_MAX; port++) {
             hints.add(new HostPort("h", port), 0);
         }
         hints.add(new HostPort("h", 1), 1);
 
-        assertThat(hints.current(1)).hasSize(Hints.ADDRESSES_MAX);
+        assertThat(hints.current(1)).hasSize(Hints.HINTS_MAX);
+        assertThat(hints.isIncomplete(1)).isTrue();
         assertThat(hints.current(Hints.LIFETIME_NANOS)).containsExactly(new HostPort("h", 1));
+        assertThat(hints.isIncomplete(Hints.LIFETIME_NANOS)).isFalse();
+    }
+
+    @Test
+    void shouldLimitTheCallsToAnnouncedAddressesButNotToKnownOnes() {
+        CompletableFuture<NodeReport> answer = new CompletableFuture<>();
+        Dialer dialer = new Dialer((host, port) -> answer.join(), report -> false);
+        try {
+            for (int port = 1; port <= 2 * Dialer.ANNOUNCED_CALLS_MAX; port++) {
+                dialer.dial(Set.of(), Set.of(new HostPort("127.0.0.1", port)));
+            }
+            dialer.dial(Set.of(new HostPort("127.0.0.1", 6222)), Set.of());
+
+            assertThat(dialer.calls()).isEqualTo(Dialer.ANNOUNCED_CALLS_MAX + 1);
+        } finally {
+            answer.complete(NodeReport.getDefaultInstance());
+        }
+    }
+
+    @Test
+    void shouldTakeOnlyANewRaftPortFromAMemberThatIsConnected(@TempDir Path directory) throws Exception {
+        KnownCluster cluster = new KnownCluster(directory, members -> {});
+        cluster.found(new GroupMember("a", "h", 6222, 6223));
+
+        cluster.relocate(new GroupMember("a", "h", 6222, 16222), true);
+        cluster.relocate(new GroupMember("a", "copy", 6222, 6223), true);
+
+        assertThat(cluster.members()).containsExactly(new GroupMember("a", "h", 6222, 16222));
     }
 
     private static NodeReport.Builder node(String directoryId, int port) {
