@@ -69,6 +69,15 @@ groups:
             The data of a node differs from that of the majority, or is corrupt; node {{ $labels.instance }} reports it.
             The node replaces its data by itself. Run "stanchion cluster status" to see whether it has, and check its disk.
 
+      - alert: StanchionPartitionOverlap
+        expr: stanchion_partition_overlap == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Another server claims a channel of the partition of node {{ $labels.instance }}. The log of the node names the channel and the server.
+            Remove the channel from store_limits.channels of one of the two.
+
       - alert: StanchionLeaderUnstable
         expr: max by (job) (increase(stanchion_raft_leader_changes_total[1h])) > 4
         labels:
@@ -77,6 +86,28 @@ groups:
           summary: >-
             The leader has changed {{ $value | printf "%.0f" }} times within an hour.
             Run "stanchion cluster status" to see which nodes are slow, and look for "leader" in their logs.
+
+      - alert: StanchionNoActiveServer
+        expr: >-
+          count by (job) (nss_server_info{state="FT_STANDBY",role=""})
+          unless count by (job) (nss_server_info{state="FT_ACTIVE"})
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Only standbys of {{ $labels.job }} answer, so nothing is stored or delivered. A frozen server keeps the lock of the store.
+            Run "stanchion channels" on the machine of the last active server, and kill that server if it does not answer.
+
+      - alert: StanchionRivalServer
+        expr: stanchion_ft_rivals == 1
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Server {{ $labels.instance }} has found another active server of its group, so their stores differ.
+            Run "curl http://{{ $labels.instance }}/healthz" and read its log. Give all members the same store, and restart this server.
 
       - alert: StanchionPublishSlow
         expr: >-
@@ -258,3 +289,23 @@ groups:
           summary: >-
             {{ $value }} {{ $labels.of }} have no metrics of their own, so no alert can notice their problems.
             Set metrics_max to a larger value, and restart the nodes. "stanchion durables" always shows all.
+
+      - alert: StanchionSqlDatabaseDown
+        expr: max by (job) (stanchion_sql_up) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ $labels.job }} cannot write its SQL database. With store: SQL, publishes are refused; a mirror falls behind.
+            The log of the leader has the reason: look for "STREAM: sql".
+
+      - alert: StanchionSqlMirrorLagging
+        expr: max by (job) (stanchion_sql_lag_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The SQL mirror of {{ $labels.job }} is {{ $value | humanizeDuration }} behind.
+            If stanchion_sql_up is 1, the database is slower than the publishers: give it faster disks, or move it closer to the nodes.

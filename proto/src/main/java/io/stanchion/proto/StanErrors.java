@@ -42,6 +42,8 @@ public final class StanErrors {
             case OVERTAKEN -> OVERTAKEN;
             case INVALID_CHANNEL -> "stan: invalid subject";
             case UNKNOWN_CHANNEL -> "stan: unknown channel";
+            case NOT_IN_PARTITION ->
+                "stan: the channel is not in this partition; add it to store_limits.channels, or use its partition";
             case TOO_MANY_CHANNELS -> "too many channels";
             case CHANNEL_CASE_CLASH ->
                 "rejecting channel " + GoQuote.quote(refusal.getArguments(0)) + " because channel "
@@ -58,6 +60,7 @@ public final class StanErrors {
             case NO_LEADER -> "node is not the leader";
             case OVERLOADED -> "stan: the server is overloaded, try again later";
             case DISK_FULL -> "stan: the disk is nearly full, nothing can be published";
+            case DATABASE_UNAVAILABLE -> "stan: the SQL database is unavailable, nothing can be published";
             case IN_USE -> "in use by " + String.join(", ", refusal.getArgumentsList());
             case TOO_LARGE -> TOO_LARGE;
             case TOO_MANY_SESSIONS -> "stan: too many clients are connected";

@@ -13,7 +13,9 @@ public enum ExternalProgram {
     ACTIONLINT("actionlint"),
     /** Chrome comes first: on Ubuntu, {@code chromium} is a snap, which cannot read the temporary directory. */
     CHROMIUM("google-chrome", "chromium"),
+    DOCKER_COMPOSE("docker-compose"),
     HELM("helm"),
+    MARIADB("mariadbd"),
     NATS_SERVER("nats-server"),
     NATS_STREAMING_SERVER("nats-streaming-server"),
     POSTGRES("postgres"),

@@ -17,13 +17,18 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.proto.Recipient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +47,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
     private static final long OUTGOING_DELIVERY_BYTES_MAX = 8L << 20;
     private static final long WAITING_MESSAGES_MAX = 1L << 19;
     private static final long WAITING_BYTES_MAX = 256L << 20;
+    private static final ClientMemory.Owner ALL_CLIENTS = ClientMemory.Owner.of("", "", 0);
     private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(2);
 
     /**
@@ -63,6 +69,9 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
 
     /** Separate from requests, which may have to wait for the log: heartbeat replies must not wait. */
     private final Dispatcher replies;
+
+    private final LargeMessageMemory largeRequests = new LargeMessageMemory();
+    private volatile BooleanSupplier receivesAcks = () -> true;
 
     private ExternalNats(Connection connection, ConnectionEvents events) {
         this.connection = connection;
@@ -151,9 +160,31 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
             throw new IllegalArgumentException("not a pattern: " + pattern);
         }
         Dispatcher dispatcher = scope == Scope.SERVICE ? requests : replies;
-        Subscribed subscribed = new Subscribed(dispatcher, subscriber);
+        Subscribed subscribed =
+                new Subscribed(dispatcher, scope == Scope.SERVICE ? request -> serve(request, subscriber) : subscriber);
         subscribed.begin(pattern.toString(), queueGroup);
         return subscribed;
+    }
+
+    /** A large request blocks the following ones until there is memory for it, because the service keeps it until it is in the log. */
+    private boolean serve(Message request, Subscriber service) {
+        int bytes = request.content().readableBytes();
+        if (bytes <= ChunkedBuffer.SMALL_BYTES_MAX) {
+            return service.deliver(request);
+        }
+        CountDownLatch granted = new CountDownLatch(1);
+        ChunkedBuffer content = new ChunkedBuffer(
+                largeRequests.reserve(ALL_CLIENTS, bytes, reservation -> granted.countDown())::release);
+        try {
+            granted.await();
+            content.addComponent(true, request.content());
+            return service.deliver(new Message(request.subject(), request.reply(), request.headerBytes(), content));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the connection is closed
+            return false;
+        } finally {
+            content.release();
+        }
     }
 
     /** Blocks briefly if the outgoing queue is full; a message that still does not fit is lost. */
@@ -176,10 +207,17 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
         page.forEach(this::publish);
     }
 
+    /** While the condition is false there is no {@link #destination}, so the leader delivers when the acks can reach it. */
+    public void deliverOnlyIf(BooleanSupplier condition) {
+        receivesAcks = condition;
+    }
+
     /** One destination for all subjects, because the interest of clients is unknown. */
     @Override
     public @Nullable Object destination(Subject subject, @Nullable Recipient recipient) {
-        return isConnected() && events.nanosSinceReconnect() >= REJOIN_NANOS ? this : null;
+        return isConnected() && events.nanosSinceReconnect() >= REJOIN_NANOS && receivesAcks.getAsBoolean()
+                ? this
+                : null;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.model;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.record.SessionRecord;
+import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.raftsm.budget.Charge;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.Owner;
@@ -106,6 +107,18 @@ public final class ClientSession extends StoredRow {
         return connId;
     }
 
+    /** The request that has opened this session, with qualified IDs. */
+    ConnectRequest connectRequest() {
+        return ConnectRequest.newBuilder()
+                .setClientId(clientId)
+                .setHeartbeatInbox(heartbeatInbox)
+                .setProtocol(protocol)
+                .setConnId(connId)
+                .setPingInterval(pingInterval)
+                .setPingMaxOut(pingMaxOut)
+                .build();
+    }
+
     /** A number for the user and the network of the client; 0 if they are not known. */
     long source() {
         return source;
@@ -197,6 +210,11 @@ public final class ClientSession extends StoredRow {
 
     @Override
     protected ByteString value() {
+        return toRecord().toByteString();
+    }
+
+    /** The session as it is stored. */
+    public SessionRecord toRecord() {
         return SessionRecord.newBuilder()
                 .setNumber(number)
                 .setClientId(clientId)
@@ -213,7 +231,6 @@ public final class ClientSession extends StoredRow {
                 .setUser(login.user())
                 .setRestricted(login.isRestricted())
                 .addAllInboxPrefixes(inboxPrefixes)
-                .build()
-                .toByteString();
+                .build();
     }
 }

@@ -25,6 +25,7 @@ import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.row.Fingerprint;
+import io.stanchion.raftsm.model.row.LargeMessages;
 import io.stanchion.raftsm.model.row.RollingDigest;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoredRow;
@@ -126,6 +127,7 @@ public final class MachineState {
         }
         all.addAll(sessions.all());
         all.addAll(gateways.values());
+        all.addAll(largeMessages().all());
         return all;
     }
 
@@ -162,6 +164,7 @@ public final class MachineState {
             header.changed();
         }
         if (now != header.clockNanos) {
+            header.originNanos = header.clockNanos == 0 ? now : header.originNanos;
             header.clockNanos = now;
             header.changed();
         }
@@ -170,6 +173,11 @@ public final class MachineState {
 
     public long clockNanos() {
         return header.clockNanos;
+    }
+
+    /** The time of the first entry. It tells this log from the log of another cluster with the same ID. */
+    public long originNanos() {
+        return header.originNanos;
     }
 
     public ProducerState producerState(String gateway) {
@@ -358,6 +366,9 @@ public final class MachineState {
     public void closeSession(ClientSession session, EffectCollector out) {
         boolean timedOut = session.heartbeatsMissed() > header.settings.heartbeatFailCount();
         sessions.remove(session);
+        if (header.settings.partitioning()) {
+            sessions.ended().add(session.connId());
+        }
         session.delete();
         out.add(new SessionClosed(session.clientId(), session.number(), timedOut));
         for (Subscription subscription : session.subscriptions()) {
@@ -383,7 +394,7 @@ public final class MachineState {
      * @param creator who is charged if the channel is new
      */
     public @Nullable Refusal channelRefusal(String name, Owner creator) {
-        Refusal refusal = channels.refusal(name, header.settings.maxChannels());
+        Refusal refusal = channels.refusal(name, header.settings);
         return refusal != null || channels.byName(name) != null
                 ? refusal
                 : budget().refusal(creator, MemoryCost.ofChannel(name, creator.user()));
@@ -403,6 +414,16 @@ public final class MachineState {
         out.add(new ChannelCreated(name));
         inactivityTimers.arm(created, out);
         return created;
+    }
+
+    public LargeMessages largeMessages() {
+        return changeLog.largeMessages();
+    }
+
+    /** An ID for chunks, which the store keeps like the messages of a channel. */
+    public long newDataId() {
+        header.changed();
+        return header.nextChannel++;
     }
 
     public InactivityTimers inactivityTimers() {
@@ -452,7 +473,7 @@ public final class MachineState {
         return header;
     }
 
-    ChangeLog changeLog() {
+    public ChangeLog changeLog() {
         return changeLog;
     }
 

@@ -6,6 +6,7 @@ import io.stanchion.node.cli.process.EndpointFile;
 import io.stanchion.node.cli.process.ProcessFiles;
 import io.stanchion.node.cli.process.ProcessSignals;
 import io.stanchion.node.cli.process.ShutdownWatchdog;
+import io.stanchion.node.cli.training.StandbyWarmUp;
 import io.stanchion.node.cluster.ListenAddresses;
 import io.stanchion.node.cluster.membership.RemovedNodeException;
 import io.stanchion.node.config.InvalidConfigException;
@@ -51,6 +52,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     static final int STATUS_REMOVED = 5;
 
     private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
+    private static final int SIGINT = 2;
     private static final int SIGTERM = 15;
     private static final long STOP_SECONDS_MAX = 60;
     private static final String FAILED = "STREAM: Failed to start: {}";
@@ -71,6 +73,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     private final ProcessFiles files;
     private final AtomicInteger status = new AtomicInteger(STATUS_STOPPED);
     private final AtomicBoolean isFaulty = new AtomicBoolean();
+    private final AtomicBoolean isCold = new AtomicBoolean(true);
 
     /** Where the configuration comes from, to be read once more. */
     interface ConfigSource {
@@ -88,7 +91,7 @@ final class NodeProcess implements NodeSupervisor.Host {
     static void logStartFailure(List<String> reasons) {
         try {
             LogFile terminal = new LogFile("", 0, 0);
-            LogSetup.apply(new LogConfig(false, false, false, false, false, LogTime.LOCAL, terminal));
+            LogSetup.apply(new LogConfig(false, false, false, false, false, LogTime.LOCAL, terminal, null));
             reasons.forEach(reason -> log.error(LogSetup.fatal(), FAILED, reason));
         } catch (IOException e) {
             reasons.forEach(errors()::println);
@@ -165,17 +168,16 @@ final class NodeProcess implements NodeSupervisor.Host {
     }
 
     private void listen() {
-        ProcessSignals.on("INT", number -> stopOnSignal(number, STATUS_STOPPED));
+        ProcessSignals signals = new ProcessSignals(endpointFile);
+        signals.on("INT", () -> stopOnSignal(SIGINT, STATUS_STOPPED));
         int terminated =
                 program == Program.NATS_STREAMING_SERVER ? ProcessSignals.STATUS_BASE + SIGTERM : STATUS_STOPPED;
-        ProcessSignals.on("TERM", number -> stopOnSignal(number, terminated));
-        if (System.getenv(ProcessSignals.FREES_USR2) != null) {
-            ProcessSignals.on("USR2", number -> becomeLameDuck());
-        }
-        ProcessSignals.on("HUP", number -> {
+        signals.on("TERM", () -> stopOnSignal(SIGTERM, terminated));
+        signals.on("USR2", this::becomeLameDuck);
+        signals.on("HUP", () -> {
             String unused = reload();
         });
-        ProcessSignals.on("USR1", number -> reopenLog());
+        signals.on("USR1", NodeProcess::reopenLog);
         Runtime.getRuntime().addShutdownHook(new Thread(this::awaitStop, "shutdown"));
     }
 
@@ -280,6 +282,13 @@ final class NodeProcess implements NodeSupervisor.Host {
     private static String reason(Throwable e) {
         String message = e.getMessage();
         return !(e instanceof IOException) || message == null ? e.toString() : message;
+    }
+
+    @Override
+    public void onStandby() {
+        if (isCold.compareAndSet(true, false)) {
+            StandbyWarmUp.begin();
+        }
     }
 
     @Override

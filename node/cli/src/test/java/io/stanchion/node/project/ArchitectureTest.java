@@ -173,6 +173,11 @@ class ArchitectureTest {
                     "org.apache.ratis..",
                     "org.rocksdb..");
 
+    /** Drivers are found at run time, and only PostgreSQL's is bundled. */
+    @ArchTest
+    static final ArchRule nobodyNamesAJdbcDriver =
+            noClasses().should().dependOnClassesThat().resideInAnyPackage("org.postgresql..", "org.mariadb..");
+
     @ArchTest
     static final ArchRule grpcIsConfined = onlyIn("io.grpc..", "io.stanchion.node.peer..", "io.stanchion.proto.peer..");
 
@@ -184,6 +189,7 @@ class ArchitectureTest {
             "io.stanchion.gateway.connection..",
             "io.stanchion.gateway.websocket..",
             "io.stanchion.node.peer..",
+            "io.stanchion.node.cli.logging..",
             "io.stanchion.node.monitor..");
 
     @ArchTest
@@ -197,6 +203,22 @@ class ArchitectureTest {
             .resideOutsideOfPackage("io.stanchion.node.cli..")
             .should()
             .accessTargetWhere(DescribedPredicate.describe("it affects the whole JVM", ArchitectureTest::isJvmWide));
+
+    /** Windows has no modes, needs a privilege for symbolic links, and refuses to rename what is open. */
+    @ArchTest
+    static final ArchRule onlyThePlatformPackageKnowsTheOperatingSystem = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.stanchion.platform..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                    "java\\.nio\\.file\\.attribute\\.(Posix|Acl|Dos).*|com\\.sun\\.security\\.auth\\.module.*")
+            .orShould()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "it depends on the operating system",
+                    access -> Set.of("createSymbolicLink", "getPosixFilePermissions", "ATOMIC_MOVE")
+                            .contains(access.getName())))
+            .because("FileAccess and FileOperations also work on Windows");
 
     @ArchTest
     static final ArchRule log4jIsConfined = onlyIn("org.apache.logging..", "io.stanchion.node.cli..");

@@ -6,6 +6,7 @@ import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
 import io.stanchion.node.storage.IncarnationCounter;
 import io.stanchion.proto.Refusals;
+import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -47,7 +48,6 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
     static final Refusal NO_LEADER = Refusals.of(Refusal.Code.NO_LEADER);
 
     static final Refusal OVERLOADED = Refusals.of(Refusal.Code.OVERLOADED);
-    private static final Refusal TOO_LARGE = Refusals.of(Refusal.Code.TOO_LARGE);
     private static final Logger log = LoggerFactory.getLogger(BatchingProposer.class);
     private static final long RETRY_NANOS = 5_000_000L;
 
@@ -78,6 +78,7 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
     private volatile boolean isAsleep;
 
     private volatile Refusal.Code publishRefusal = Refusal.Code.NONE;
+    private volatile Admission admission = Admission.ALL;
     private volatile boolean leaderChanged;
 
     // Owned by the working thread
@@ -138,7 +139,7 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
 
     @Override
     public void publish(Publication publication) {
-        Refusal.Code refusal = publishRefusal;
+        Refusal.Code refusal = publishRefusal();
         if (refusal != Refusal.Code.NONE) {
             publication.onRefused(Refusals.of(refusal));
             return;
@@ -155,9 +156,14 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
         publishRefusal = reason;
     }
 
+    public void admitBy(Admission store) {
+        admission = store;
+    }
+
     @Override
     public Refusal.Code publishRefusal() {
-        return publishRefusal;
+        Refusal.Code own = publishRefusal;
+        return own == Refusal.Code.NONE ? admission.publishRefusal() : own;
     }
 
     @Override
@@ -185,15 +191,26 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
     }
 
     private void enqueue(ProposalItem item) {
-        if (item.bytes() > ProposalItem.BYTES_MAX) {
-            item.refuse(TOO_LARGE);
+        Refusal.Code never = item.bytes() > ProposalItem.BYTES_MAX ? Refusal.Code.TOO_LARGE : item.refusalBy(admission);
+        if (never != Refusal.Code.NONE) {
+            item.refuse(Refusals.of(never));
             return;
         }
         if (saturated.get() && item.isClientRequest() && settings.isOverrun(memoryBytesAfter(0), item)) {
             item.refuse(OVERLOADED);
             return;
         }
-        if (memoryBytesAfter(item.bytes()) > settings.parkedBytesMax()) {
+        if (item instanceof ProposalItem.Publish publish && publish.upload() != null) {
+            Upload upload = publish.upload();
+            for (int offset = 0; offset < upload.bytes(); offset += Upload.CHUNK_BYTES) {
+                park(new ProposalItem.Chunk(publish.publication(), upload, offset, item.queuedNanos()));
+            }
+        }
+        park(item);
+    }
+
+    private void park(ProposalItem item) {
+        if (memoryBytesAfter(item.parkedBytes()) > settings.parkedBytesMax()) {
             saturated.set(true);
             release(0); // all work may have been done meanwhile, and no later event would release the sockets
         }
@@ -412,7 +429,7 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
                 send(); // the next batch is sent while this one's publishers are answered
             }
             oldest.complete();
-            release(oldest.bytes());
+            release(oldest.parkedBytes());
             any = true;
         }
         if (any) {
@@ -449,8 +466,10 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
                 item != null;
                 item = waiting.takeOlderThan(parkedNanosMax(), now)) {
             boolean isLeaderWorking = now - completedNanos < ATTEMPT_NANOS_MAX && submitter.knowsLeader();
-            item.refuse(isLeaderWorking && item.isClientRequest() ? OVERLOADED : NO_LEADER);
-            release(item.bytes());
+            Refusal.Code outage = item.isClientRequest() ? admission.publishRefusal() : Refusal.Code.NONE;
+            Refusal otherwise = isLeaderWorking && item.isClientRequest() ? OVERLOADED : NO_LEADER;
+            item.refuse(outage == Refusal.Code.NONE ? otherwise : Refusals.of(outage));
+            release(item.parkedBytes());
         }
     }
 

@@ -13,11 +13,14 @@ import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
+import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
+import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** A follower with a real gateway and a {@link PopulatedReplica}. */
 public final class PopulatedNode implements NodeView {
@@ -56,6 +59,16 @@ public final class PopulatedNode implements NodeView {
     @Override
     public String leader() {
         return "";
+    }
+
+    @Override
+    public FaultToleranceStatus faultTolerance() {
+        return FaultToleranceStatus.OFF;
+    }
+
+    @Override
+    public Optional<SqlStatus> sql() {
+        return Optional.empty();
     }
 
     @Override

@@ -33,7 +33,6 @@ import io.stanchion.node.cluster.GroupClock;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.delivery.LeaderContext;
 import io.stanchion.node.delivery.LeaderSettings;
@@ -43,18 +42,18 @@ import io.stanchion.node.delivery.deadletter.DeadLetterRules;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.resolver.AccountImports;
+import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.resolver.ClaimReplies;
-import io.stanchion.node.resolver.ClaimRequests;
-import io.stanchion.node.resolver.JwtDirectory;
-import io.stanchion.node.resolver.MemoryClaims;
 import io.stanchion.node.server.external.ClientAccess;
 import io.stanchion.node.server.external.ExternalClientAccess;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.task.PeriodicTask;
 import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.Refusals;
+import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.admin.NodeInfo;
-import io.stanchion.proto.command.Refusal;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
@@ -111,11 +110,8 @@ final class ClientServices {
     /** The router of the system account. */
     private final Router system;
 
-    /** Null unless the account JWTs are stored in a directory. */
-    private final @Nullable ClaimRequests claims;
-
-    /** Null before the start, and unless the account JWTs exist only in the configuration. */
-    private volatile @Nullable MemoryClaims memoryClaims;
+    /** Null unless this node's NATS server has started in operator mode. */
+    private final @Nullable AccountResolver resolver;
 
     /** Used in operator mode. */
     private final AccountImports imports;
@@ -131,6 +127,7 @@ final class ClientServices {
      */
     ClientServices(
             NodeConfig config,
+            Path dataDirectory,
             Accounts accounts,
             ClusterLinks links,
             LocalReplica replica,
@@ -176,19 +173,21 @@ final class ClientServices {
                     replica.log(),
                     timers,
                     () -> replica.importWait().isWaiting() || member.isForming(),
-                    admitting -> newService(QualifiedName.HOME, admitting, () -> true));
+                    new PartitionNode(config, links, replica, member, counters).claim(config, nats, closeStack),
+                    (admitting, factory) -> newService(QualifiedName.HOME, admitting, () -> true, factory));
             this.own = null;
             this.gateway = NatsServer.withoutClients(config.gateway(), accounts);
-            this.claims = null;
+            this.resolver = null;
         } else {
             this.bus = accounts.named(config.accounts().streaming()).router();
             this.paths = closeStack.add("requests", newPaths(accounts));
             this.own = new LocalClientAccess(
-                    account -> newService(account, paths.in(account).bus(), links::isComplete), moreStreaming);
+                    account -> newService(account, paths.in(account).bus(), links::isComplete, StanService::new),
+                    moreStreaming);
             this.access = own;
             this.gateway =
                     NatsServer.prepare(config.gateway(), accounts, replica.log()::isSaturated, links::isComplete);
-            this.claims = newClaims();
+            this.resolver = newResolver(dataDirectory);
         }
         this.imports = new AccountImports(gateway::change);
         followOperators();
@@ -199,7 +198,7 @@ final class ClientServices {
                 leadership,
                 new ClientLocator(config.cluster().nodeId(), paths),
                 this::logNanos);
-        this.role = new ReplicaRole(lines, leadership, replica.log(), access);
+        this.role = new ReplicaRole(lines, leadership, replica, access);
         reports.register(role);
         replica.log().onSaturationEnded(gateway::resumePublishers);
         links.onClientAddresses(gateway::advertise);
@@ -219,18 +218,11 @@ final class ClientServices {
         gateway.orderBy(barrier);
     }
 
-    /** Reads the directory of account JWTs. Returns null if none is configured. */
-    private @Nullable ClaimRequests newClaims() throws IOException {
-        ResolverConfig resolver = config.accounts().resolver();
-        if (!resolver.hasDirectory()
-                || !(gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator)) {
-            return null;
-        }
-        return new ClaimRequests(JwtDirectory.open(resolver, jwtAuthenticator), system, newAnswers());
-    }
-
-    private ClaimReplies newAnswers() {
-        return new ClaimReplies(gateway.serverName(), gateway.serverId());
+    private @Nullable AccountResolver newResolver(Path dataDirectory) throws IOException {
+        ClaimReplies replies = new ClaimReplies(gateway.serverName(), gateway.serverId());
+        return gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator
+                ? AccountResolver.open(config.accounts(), dataDirectory, jwtAuthenticator, system, replies)
+                : null;
     }
 
     private AccountBuses newPaths(Accounts accounts) {
@@ -248,7 +240,8 @@ final class ClientServices {
     }
 
     /** @param account empty for the home account */
-    private StanService newService(String account, MessageBus clients, BooleanSupplier allNodesInTouch) {
+    private StanService newService(
+            String account, MessageBus clients, BooleanSupplier allNodesInTouch, StanService.Factory factory) {
         StanSubjects subjects = new StanSubjects(
                 config.streaming().clusterId(), config.streaming().discoverPrefix(), account);
         StanContext ports = new StanContext(
@@ -261,7 +254,7 @@ final class ClientServices {
                 names,
                 channel -> deadLetters.originsOf(channel),
                 allNodesInTouch);
-        return new StanService(subjects, ports, counters);
+        return factory.create(subjects, ports, counters);
     }
 
     private Leadership newLeadership(ClusterMember member) {
@@ -325,11 +318,8 @@ final class ClientServices {
         closeStack.add("last acks", acks.uncommitted()); // after the clients are gone
         closeStack.add("streaming service", access).start();
         closeStack.add("gateway", gateway);
-        if (claims != null) {
-            closeStack.add("requests for accounts", claims).start(timers);
-        } else if (own != null && gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator) {
-            memoryClaims =
-                    closeStack.add("requests for accounts", MemoryClaims.serve(system, newAnswers(), jwtAuthenticator));
+        if (resolver != null) {
+            closeStack.add("requests for accounts", resolver).start(timers);
         }
         var unused = timers.scheduleWithFixedDelay(
                 new PeriodicTask("sending acks again", acks.uncommitted()::resendOverdue),
@@ -383,9 +373,7 @@ final class ClientServices {
 
     /** Why clients that are served can't publish, in a few words; empty if they can. Any thread. */
     String publishRefusal() {
-        return replica.log().publishRefusal() == Refusal.Code.DISK_FULL
-                ? "the disk is nearly full, nothing can be published"
-                : "";
+        return StanErrors.of(Refusals.of(replica.log().publishRefusal())).replace("stan: ", "");
     }
 
     /** Applies new leader settings. Every node needs the dead-letter rules, because permissions depend on them. Any thread. */
@@ -423,12 +411,8 @@ final class ClientServices {
     }
 
     private void readAccountsFor(@Nullable JwtVerifier tokens) throws IOException {
-        if (claims != null && tokens instanceof JwtAuthenticator jwtAuthenticator) {
-            claims.change(jwtAuthenticator);
-        }
-        MemoryClaims pushed = memoryClaims;
-        if (pushed != null) {
-            pushed.change(tokens);
+        if (resolver != null) {
+            resolver.change(tokens);
         }
     }
 

@@ -14,12 +14,15 @@ import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
+import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
+import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,7 @@ record RunningNodeView(
         ClusterMember member,
         ClientServices clients,
         ClusterLinks links,
+        FaultTolerance group,
         DirectorySize raftLogSize,
         Supplier<Instant> configLoaded)
         implements NodeView {
@@ -56,6 +60,16 @@ record RunningNodeView(
     @Override
     public String leader() {
         return local.raft().leader();
+    }
+
+    @Override
+    public FaultToleranceStatus faultTolerance() {
+        return group.status(local.raft().isLeader());
+    }
+
+    @Override
+    public Optional<SqlStatus> sql() {
+        return local.database().status();
     }
 
     @Override

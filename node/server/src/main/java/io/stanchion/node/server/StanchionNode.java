@@ -17,9 +17,11 @@ import io.stanchion.node.monitor.Pages;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.server.certificate.CertificateReloader;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.server.lifecycle.DrainDeadline;
 import io.stanchion.node.server.lifecycle.GracefulShutdown;
+import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.node.system.SystemServices;
@@ -47,9 +49,11 @@ public final class StanchionNode implements AutoCloseable {
     private final NodeConfig config;
     private final CloseStack closeStack;
     private final StartupBanner lines;
+    private final FaultTolerance group;
     private final NodeStorage storage;
     private final ClusterLinks links;
     private final ScheduledExecutorService timers;
+    private final CertificateReloader certificates;
     private final LocalReplica replica;
     private final ClusterMember member;
     private final ClientServices clients;
@@ -61,7 +65,7 @@ public final class StanchionNode implements AutoCloseable {
     private final NodeEvents events;
 
     /**
-     * Builds and starts a node. Blocks until it is a member of its cluster, without a time limit. The client port may open later, which
+     * Builds and starts a node. Blocks until it is a member of its cluster, or the active server of its group, without a time limit. The client port may open later, which
      * {@link NodeEvents#onOpen} reports. If the start fails, all components are closed before the exception is thrown.
      *
      * @param events receives each event at most once
@@ -70,6 +74,7 @@ public final class StanchionNode implements AutoCloseable {
     public static StanchionNode start(NodeConfig config, NodeEvents events) throws IOException, InterruptedException {
         CloseStack closeStack = new CloseStack();
         try {
+            HeapRequirement.check(config);
             StanchionNode node = new StanchionNode(config, events, closeStack);
             node.run();
             return node;
@@ -89,17 +94,21 @@ public final class StanchionNode implements AutoCloseable {
         this.config = config;
         this.events = events;
         this.closeStack = closeStack;
-        this.storage = NodeStorage.open(config, closeStack);
+        NodeDatabase database = NodeDatabase.open(config, events, closeStack);
+        this.group = FaultTolerance.awaitTurn(config, streamingId, database.lock(), events, closeStack);
+        this.storage = NodeStorage.open(config, database, closeStack);
         this.timers = newTimers(closeStack);
+        this.certificates = closeStack.add("certificates", new CertificateReloader(config));
         Accounts accounts = new Accounts(config.accounts().system());
-        ReplicaEvents reports = new ReplicaEvents();
+        ReplicaEvents reports = new ReplicaEvents(group::guardWrite);
         this.links = new ClusterLinks(config, accounts, storage.data().incarnation());
 
         this.replica = LocalReplica.build(config, storage, links, reports, events, closeStack);
         this.member = new ClusterMember(config, storage, links, replica, reports, events, timers, closeStack);
         this.lines = new StartupBanner(
                 config, () -> replica.machine().view().totals().channels());
-        this.clients = new ClientServices(config, accounts, links, replica, member, reports, lines, timers, closeStack);
+        this.clients = new ClientServices(
+                config, storage.data().root(), accounts, links, replica, member, reports, lines, timers, closeStack);
 
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),
@@ -119,8 +128,10 @@ public final class StanchionNode implements AutoCloseable {
                 member,
                 clients,
                 links,
+                group,
                 new DirectorySize(storage.data().raft()),
                 () -> configLoaded);
+        group.handOverTo(clients.gateway());
         Pages pages = startMonitor(nodeInfo, view);
         this.monitorPort = pages.port();
         this.system = new SystemServices(nodeInfo, view, pages, Clock.systemUTC());
@@ -130,7 +141,8 @@ public final class StanchionNode implements AutoCloseable {
     private Pages startMonitor(NodeInfo nodeInfo, NodeView view) throws IOException {
         NodeInfo.Monitor monitor = new NodeInfo.Monitor(
                 new NodeInfo.Address(config.monitor().host(), config.monitor().port()),
-                config.monitor().secure());
+                config.monitor().secure(),
+                config.monitor().basePath());
         if (!config.monitor().isOn()) {
             return new Pages(nodeInfo, monitor, view, Clock.systemUTC());
         }
@@ -165,6 +177,7 @@ public final class StanchionNode implements AutoCloseable {
         closeStack.add("log", replica.log()).start();
         closeStack.add("peers", links);
         clients.start();
+        certificates.start(clients.gateway(), links);
         serveOperators();
         closeStack.add(LEADERSHIP_TRANSFER, this::transferLeadership);
 
@@ -254,12 +267,13 @@ public final class StanchionNode implements AutoCloseable {
 
     /** Applies the settings that a leader can change during its term. Any thread. */
     public void reconfigure(NodeConfig changed) {
+        clients.access().onChannelsListed(changed.streaming().limits().listedChannels());
         clients.reconfigure(ComponentConfigs.leader(changed));
     }
 
     /** Reloads this node's certificates or shared secret. Connections to other nodes stay open; any thread. */
     public void renewCertificates(NodeConfig changed) throws IOException {
-        links.renewCertificates(changed);
+        certificates.reconfigure(links, changed);
     }
 
     /** Applies the settings that can change while clients are connected. Any thread. */

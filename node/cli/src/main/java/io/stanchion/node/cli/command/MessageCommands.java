@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.command;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import com.google.protobuf.ByteString;
 import io.stanchion.node.cli.connection.AdminConnection;
 import io.stanchion.proto.admin.AdminReply;
@@ -42,7 +44,9 @@ final class MessageCommands {
                 "%d  %s  %s%n",
                 message.getSequence(),
                 TIME.format(Instant.ofEpochMilli(message.getTimeMillis())),
-                text(message.getData()));
+                message.getData().size() < message.getSize()
+                        ? message.getSize() + " bytes, which is too large to show"
+                        : text(message.getData()));
         if (!message.getReply().isEmpty()) {
             out.println("    reply: " + text(message.getReplyBytes()));
         }
@@ -52,7 +56,7 @@ final class MessageCommands {
     static String text(ByteString data) {
         return data.isValidUtf8()
                 ? data.toStringUtf8().replaceAll("[\\p{Cntrl}&&[^\n\t]]", "\u00b7")
-                : data.size() + " bytes that are no text; --json shows them";
+                : count(data.size(), "byte that is", "bytes that are") + " no text; --json shows them";
     }
 
     /**

@@ -34,7 +34,7 @@ final class LogConfiguration extends AbstractConfiguration {
         Appender appender = newAppender();
         appender.start();
         addAppender(appender);
-        getRootLogger().addAppender(appender, null, null);
+        getRootLogger().addAppender(appender, null, MutedThreads.newFilter());
         getRootLogger().setLevel(Level.WARN); // libraries
         // These loggers warn repeatedly; this node logs the same once.
         setLevel(
@@ -60,6 +60,9 @@ final class LogConfiguration extends AbstractConfiguration {
 
     private Appender newAppender() {
         LogLine layout = new LogLine(log.time());
+        if (log.syslog() != null) {
+            return new SyslogLog(log.syslog(), layout, TerminalLog.stream());
+        }
         return log.file().name().isEmpty() ? new TerminalLog(layout) : new FileLog(log.file(), layout);
     }
 

@@ -5,15 +5,19 @@ import io.stanchion.gateway.external.ExternalNatsConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.cli.logging.LogSetup;
+import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
+import io.stanchion.node.server.HeapRequirement;
+import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Checks the directories and files that a configuration names, for {@code -t}. It changes nothing, and a running node is not disturbed. */
+/** Checks the directories and files that a configuration names, and the heap that it needs, for {@code -t}. It changes nothing, and a running node is not disturbed. */
 public final class PathValidator {
     private PathValidator() {}
 
@@ -26,10 +30,13 @@ public final class PathValidator {
         List<String> problems = new ArrayList<>();
         for (Check check : List.<Check>of(
                 () -> LogSetup.check(config.log()),
+                () -> HeapRequirement.check(config),
                 () -> ProcessFiles.checkDirectories(config.files()),
                 () -> checkData(config),
+                () -> checkSql(config),
                 () -> checkTls(config.gateway().tls(), "tls"),
                 () -> checkTls(config.gateway().webSocket().tls(), "websocket.tls"),
+                () -> checkAccountServer(config.accounts().resolver().server()),
                 () -> checkExternal(config.streaming().external()),
                 () -> config.cluster().security().identity())) {
             try {
@@ -42,7 +49,7 @@ public final class PathValidator {
     }
 
     private static void checkData(NodeConfig config) throws IOException {
-        if (config.store() == NodeConfig.Store.MEMORY) {
+        if (config.store() != NodeConfig.Store.FILE) {
             return;
         }
         StreamingConfig streaming = config.streaming();
@@ -57,9 +64,21 @@ public final class PathValidator {
         }
     }
 
+    private static void checkSql(NodeConfig config) throws IOException {
+        if (config.sql().isOn()) {
+            var unused = NodeDatabase.sourceOf(config);
+        }
+    }
+
     private static void checkTls(TlsSettings tls, String block) throws IOException {
         if (tls.isOn()) {
             ServerTls.load(tls, block);
+        }
+    }
+
+    private static void checkAccountServer(@Nullable AccountServerConfig server) throws IOException {
+        if (server != null && server.isSecure()) {
+            server.tls().newContext();
         }
     }
 

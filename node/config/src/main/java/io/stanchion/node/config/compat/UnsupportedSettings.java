@@ -24,9 +24,6 @@ public final class UnsupportedSettings {
     private static final String MESH = "no effect here: the nodes of a cluster are linked automatically";
     private static final String NO_JETSTREAM =
             "JetStream is not supported; remove it, or run a nats-server beside this one";
-    private static final String NO_SQL = "SQL stores are not supported; remove it, and use store: file with a dir";
-    private static final String NO_SYSLOG =
-            "syslog is not supported; remove it, and let journald or a log collector read standard error or log_file";
 
     private static final List<UnsupportedSetting<?>> ALL = new ArrayList<>();
 
@@ -87,9 +84,6 @@ public final class UnsupportedSettings {
                 ValueTypes.ANYTHING,
                 "no effect here: profile the JVM instead, for example with jcmd PID JFR.start",
                 "profile");
-        refuse(Section.TOP, "syslog", ValueTypes.BOOL, on(NO_SYSLOG), "s", "syslog");
-        refuse(Section.TOP, "remote_syslog", ValueTypes.TEXT, whenSet(NO_SYSLOG), "r", "remote_syslog");
-        refuse(Section.TOP, "http_base_path", ValueTypes.TEXT, whenSet("pages have no common prefix here; remove it"));
         refuse(Section.TOP, "no_header_support", ValueTypes.BOOL, on("headers cannot be turned off; remove it"));
         refuse(
                 Section.TOP,
@@ -109,11 +103,6 @@ public final class UnsupportedSettings {
                 "trusted_keys trusted",
                 ValueTypes.ANYTHING,
                 asked("this server needs the JWT of an operator, not only its key; remove it, and write operator"));
-        refuse(
-                Section.TOP,
-                "resolver_tls",
-                ValueTypes.ANYTHING,
-                asked("accounts are not fetched from a URL here; remove it", "timeout"));
         refuse(
                 Section.TOP,
                 "default_sentinel proxies",
@@ -164,14 +153,6 @@ public final class UnsupportedSettings {
     }
 
     private static void streaming() {
-        ALL.add(new UnsupportedSetting<>(ServerModes.FT_GROUP, false, always("")));
-        ALL.add(new UnsupportedSetting<>(ServerModes.PARTITIONING, false, always("")));
-        warn(
-                Section.STREAMING,
-                "syslog_name",
-                ValueTypes.TEXT,
-                "no effect here: this names the source of events on Windows; logs go to standard error or log_file",
-                "syslog_name");
         warnFlag(
                 "io_sleep_time",
                 ValueTypes.NUMBER,
@@ -253,12 +234,10 @@ public final class UnsupportedSettings {
     private static void sql() {
         Section in = Section.SQL_OPTIONS;
         ValueType<Long> number = ValueTypes.NUMBER;
-        String unused = "no effect here: there is no SQL store";
-        warn(in, "driver", ValueTypes.TEXT, unused, "sql_driver");
-        refuse(in, "source", ValueTypes.TEXT, whenSet(NO_SQL), "sql_source");
-        warn(in, "no_caching", ValueTypes.BOOL, unused, "sql_no_caching");
-        warn(in, "max_open_conns max_conns", number, unused, "sql_max_open_conns");
-        warn(in, "bulk_insert_limit", number, unused, "sql_bulk_insert_limit");
+        String committed = "no effect here: each message is committed before it is acknowledged or delivered";
+        warn(in, "no_caching", ValueTypes.BOOL, committed, "sql_no_caching");
+        warn(in, "max_open_conns max_conns", number, "no effect here: two connections are used", "sql_max_open_conns");
+        warn(in, "bulk_insert_limit", number, "no effect here: inserts are always batched", "sql_bulk_insert_limit");
     }
 
     private static Function<Boolean, String> on(String remark) {

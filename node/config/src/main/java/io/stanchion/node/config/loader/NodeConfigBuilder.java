@@ -29,15 +29,18 @@ import io.stanchion.node.config.settings.AdminSettings;
 import io.stanchion.node.config.settings.ChannelSections;
 import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.ExternalSettings;
+import io.stanchion.node.config.settings.FaultToleranceSettings;
 import io.stanchion.node.config.settings.LoginSettings;
+import io.stanchion.node.config.settings.PartitionSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
-import io.stanchion.node.config.settings.ServerModes;
 import io.stanchion.node.config.settings.ServerTlsSettings;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
+import io.stanchion.node.config.settings.SqlSettings;
 import io.stanchion.node.config.settings.StoreLimitSettings;
+import io.stanchion.node.config.settings.SyslogSettings;
 import io.stanchion.node.config.settings.WebSocketSettings;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.HostPort;
@@ -56,6 +59,10 @@ final class NodeConfigBuilder {
 
     private static final String DIRECTORY = "stanchion-data";
     private static final String UNNAMED_NODE = "node";
+
+    /** A cache is deleted when it is outdated, so it has a directory of its own. */
+    private static final String SQL_CACHE = "sql-cache";
+
     private static final String LOOPBACK = "127.0.0.1";
 
     private final SettingValues values;
@@ -85,7 +92,9 @@ final class NodeConfigBuilder {
                 lameDuck(),
                 streaming(),
                 cluster(),
+                FaultToleranceSettings.build(values),
                 store(),
+                SqlSettings.build(values),
                 report(configFiles));
     }
 
@@ -132,6 +141,7 @@ final class NodeConfigBuilder {
                 host,
                 values.get(secure ? Settings.HTTPS_PORT : Settings.HTTP_PORT),
                 secure,
+                values.get(Settings.HTTP_BASE_PATH),
                 values.get(Settings.METRICS_MAX));
     }
 
@@ -147,11 +157,12 @@ final class NodeConfigBuilder {
                 new LogFile(
                         values.get(Settings.LOG_FILE),
                         values.get(Settings.LOG_SIZE_LIMIT),
-                        values.get(Settings.LOG_FILES_MAX)));
+                        values.get(Settings.LOG_FILES_MAX)),
+                SyslogSettings.build(values));
     }
 
     private Store store() {
-        return values.get(Settings.STORE).equals(ServerModes.MEMORY) ? Store.MEMORY : Store.FILE;
+        return Store.valueOf(values.get(Settings.STORE));
     }
 
     private RunFiles files() {
@@ -175,6 +186,7 @@ final class NodeConfigBuilder {
                 Boolean.TRUE.equals(values.find(Settings.ACK_WAIT_MILLIS)),
                 new Heartbeats(
                         millis(Settings.HB_INTERVAL), millis(Settings.HB_TIMEOUT), values.get(Settings.HB_FAIL_COUNT)),
+                values.get(PartitionSettings.PARTITIONING),
                 storeLimits(values),
                 values.isSet(Settings.MAX_MEMORY) ? values.get(Settings.MAX_MEMORY) : 0,
                 values.get(Settings.DEAD_LETTERS),
@@ -218,6 +230,9 @@ final class NodeConfigBuilder {
      */
     static Path directory(SettingValues values) {
         String given = values.get(Settings.DIR);
+        if (!given.isEmpty() && SqlSettings.isStore(values)) {
+            return Path.of(given, SQL_CACHE).toAbsolutePath().normalize();
+        }
         Path path = given.isEmpty() ? Path.of(DIRECTORY, values.get(Settings.CLUSTER_ID)) : Path.of(given);
         if (given.isEmpty() && values.get(ClusterSettings.CLUSTERED)) {
             String nodeId = values.get(ClusterSettings.NODE_ID);
@@ -279,9 +294,10 @@ final class NodeConfigBuilder {
         return values.get(ClusterSettings.CLUSTERED);
     }
 
+    /** The members of a fault-tolerance group are one node, whose ID is in their directory. */
     private String nodeId() {
         String given = values.get(ClusterSettings.NODE_ID);
-        return given.isEmpty() ? STANDALONE : given;
+        return given.isEmpty() || FaultToleranceSettings.hasStandbys(values) ? STANDALONE : given;
     }
 
     private long millis(Setting<Duration> setting) {
@@ -321,6 +337,12 @@ final class NodeConfigBuilder {
         if (values.isSet(ExternalSettings.NATS_SERVER)) {
             lines.add("  tls {");
             addSection(Section.STREAMING_TLS, "    ", lines);
+            lines.add("  }");
+        }
+        if (SqlSettings.build(values).isOn()) {
+            boolean isStore = SqlSettings.isStore(values);
+            lines.add(isStore ? "  sql_options {" : "  sql_mirror {");
+            addSection(isStore ? Section.SQL_OPTIONS : Section.SQL_MIRROR, "    ", lines);
             lines.add("  }");
         }
         lines.add("  store_limits {");

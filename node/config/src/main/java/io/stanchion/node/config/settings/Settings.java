@@ -7,6 +7,7 @@ import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
+import io.stanchion.node.config.type.BasePathType;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
@@ -96,6 +97,8 @@ public final class Settings {
             top("https", ValueTypes.HOST_PORT, null, "address and port for monitoring over TLS");
     public static final Setting<Integer> HTTPS_PORT =
             top("https_port", ValueTypes.PORT, 0, "port for monitoring over TLS, off if not given", "ms", "https_port");
+    public static final Setting<String> HTTP_BASE_PATH =
+            top("http_base_path", new BasePathType(), "", "prefix of all paths of the monitoring port");
     public static final Setting<Integer> METRICS_MAX = top(
             "metrics_max",
             ValueTypes.count(0, ANY),
@@ -151,7 +154,7 @@ public final class Settings {
             "length of a protocol line");
     // A message has to fit into one entry of the Raft log.
     public static final Setting<Long> MAX_PAYLOAD =
-            top(ReloadScope.CLIENTS, "max_payload", ValueTypes.size(1, 1 * MIB), 1 * MIB, "size of a message");
+            top(ReloadScope.CLIENTS, "max_payload", ValueTypes.size(1, 64 * MIB), 1 * MIB, "size of a message");
     public static final Setting<Long> MAX_PENDING =
             top("max_pending", ValueTypes.size(1, Long.MAX_VALUE), 64 * MIB, "bytes that wait for one client");
     public static final Setting<Duration> WRITE_DEADLINE = top(
@@ -180,6 +183,7 @@ public final class Settings {
             "of this, before the first client is parted with");
 
     static {
+        TABLE.addAll(SyslogSettings.ALL);
         TABLE.add(AdminSettings.HTTP_ADMINS);
         TABLE.addAll(AccountSettings.ALL);
         TABLE.addAll(OperatorSettings.ALL);
@@ -196,7 +200,7 @@ public final class Settings {
     public static final Setting<String> DIR =
             streaming("dir datastore", ValueTypes.TEXT, "", "directory for all data", "dir");
     public static final Setting<String> STORE = streaming(
-            "store store_type storetype st", ValueTypes.STORE, ServerModes.FILE, "FILE or MEMORY", "st", "store");
+            "store store_type storetype st", ValueTypes.STORE, ServerModes.FILE, "FILE, MEMORY or SQL", "st", "store");
     public static final Setting<String> DISCOVER_PREFIX =
             streaming("discover_prefix", ValueTypes.TEXT, "_STAN.discover", "subject of connect requests");
     public static final Setting<Duration> HB_INTERVAL = streaming(
@@ -300,8 +304,11 @@ public final class Settings {
             "file_truncate_bad_eof");
 
     static {
+        TABLE.addAll(FaultToleranceSettings.ALL);
         TABLE.addAll(ExternalSettings.ALL);
+        TABLE.add(PartitionSettings.PARTITIONING);
         TABLE.addAll(StoreLimitSettings.ALL);
+        TABLE.addAll(SqlSettings.ALL);
     }
 
     /** Only for tests, which cannot wait for seconds. Not documented. */
@@ -336,6 +343,8 @@ public final class Settings {
                             Section.SQL_OPTIONS,
                             "sql",
                             Section.SQL_OPTIONS,
+                            "sql_mirror",
+                            Section.SQL_MIRROR,
                             "cluster",
                             Section.CLUSTER,
                             "tls",

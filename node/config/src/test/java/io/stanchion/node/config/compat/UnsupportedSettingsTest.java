@@ -52,7 +52,9 @@ class UnsupportedSettingsTest {
             log_size_limit max_traced_msg_len | 100    | effective
             T logtime logtime_utc D debug V trace VV DV DVV | true | effective
             cluster_raft_logging           | true      | effective
-            syslog_name                    | x         | warned
+            syslog_name                    | x         | effective
+            s syslog                       | true      | effective
+            r remote_syslog                | udp://a:1 | effective
             io_sleep_time                  | 5         | warned
             cluster_bootstrap cluster_proceed_on_restore_failure | true | warned
             cluster_log_path               | x         | warned
@@ -73,12 +75,10 @@ class UnsupportedSettingsTest {
             cluster_name cluster_advertise | x         | warned
             connect_retries profile        | 5         | warned
             no_advertise                   | true      | warned
-            st store                       | sql       | SQL stores are not supported; write FILE
             st store                       | tape      | unsupported store type: TAPE
-            ft_group                       | g         | run three nodes
-            sql_source                     | x         | use store: file
-            s syslog                       | true      | journald
-            r remote_syslog                | x         | journald
+            ft_group                       | g         | effective
+            sql_source                     | x         | warned
+            r remote_syslog                | x         | must be a URL
             ms https_port                  | 8444      | needs the certificate
             tls tlsverify                  | true      | add -tlscert and -tlskey
             tlscert tlskey                 | x         | must be set together
@@ -122,10 +122,10 @@ class UnsupportedSettingsTest {
             streaming { %s { driver: mysql } } | sql_options sql | warned
             streaming { sql { %s: 5 } } | max_open_conns max_conns bulk_insert_limit | warned
             streaming { sql { %s: true } } | no_caching | warned
-            streaming { sql { %s: "root@/x" } } | source | use store: file
-            streaming { %s: x } | syslog_name | warned
-            streaming { %s: g } | ft_group ft_group_name | run three nodes
-            streaming { %s: true } | partitioning | channels are not partitioned
+            streaming { sql { %s: "root@/x" } } | source | warned
+            streaming { %s: x } | syslog_name | effective
+            streaming { %s: g } | ft_group ft_group_name | effective
+            streaming { %s: true } | partitioning | no configured channel
             streaming { %s: tape } | store store_type | unknown store type: tape
             tls { %s: "x.pem" } | cert_file key_file | must be set together
             %s { users: [{ user: a, password: b }] } | authorization | effective
@@ -334,11 +334,11 @@ class UnsupportedSettingsTest {
     @Test
     void shouldShowInItsHelpWhatHoldsUnderItsName() {
         assertThat(FlagHelp.help(Program.STANCHION))
-                .containsPattern("--store <value> +FILE or MEMORY \\(FILE\\)\n")
+                .containsPattern("--store <value> +FILE, MEMORY or SQL \\(FILE\\)\n")
                 .containsPattern("--max_bytes <value> +bytes of a channel \\(1024000000\\)\n");
         assertThat(FlagHelp.help(Program.NATS_STREAMING_SERVER))
-                .containsPattern("--store <value> +FILE or MEMORY \\(MEMORY\\)\n")
-                .doesNotContain("--routes", "--ft_group", "--cluster_listen", "--cluster ");
+                .containsPattern("--store <value> +FILE, MEMORY or SQL \\(MEMORY\\)\n")
+                .doesNotContain("--routes", "--cluster_listen", "--cluster ");
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.stanchion.node.cli.importer.filestore;
 
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.cli.importer.ChannelReport;
 import io.stanchion.node.cli.importer.ClusterLog;
-import io.stanchion.node.cli.importer.ImportBatcher;
-import io.stanchion.node.cli.importer.MessageBatch;
-import io.stanchion.node.cli.importer.StoredDurable;
-import io.stanchion.node.cli.importer.StoredMessage;
+import io.stanchion.node.oldstore.ImportBatcher;
+import io.stanchion.node.oldstore.MessageBatch;
+import io.stanchion.node.oldstore.StoredDurable;
+import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.ImportReply;
@@ -22,9 +24,8 @@ import org.jspecify.annotations.Nullable;
  * repeated at any time, because the log knows how far each channel has come. Without a cluster it only reads.
  */
 public final class StoreImporter {
-    private static final String SKIP_CORRUPT =
-            "; restore the file from a copy, or use --skip-corrupt: then empty messages"
-                    + " take the place of those that cannot be read, and durables may get messages again";
+    private static final String SKIP_CORRUPT = "; restore it from a copy, or use --skip-corrupt: then empty messages"
+            + " take the place of those that cannot be read, and durables may get messages again";
 
     private static final String DELETE_HERE = "delete it with \"stanchion delete-channel\", and import again";
 
@@ -109,7 +110,8 @@ public final class StoreImporter {
             MessageRange kept = contents.kept();
             long deleted = contents.onDisk().messages() - kept.messages();
             if (deleted > 0) {
-                report.note("left out " + deleted + " messages that the limits of the old server have deleted");
+                report.note(
+                        "left out " + count(deleted, "message") + " that the limits of the old server have deleted");
             }
             bytesRead += contents.onDisk().fileBytes() - kept.fileBytes();
             report.expectedFirst = Math.max(kept.first(), report.keptFirst);

@@ -1,9 +1,11 @@
 package io.stanchion.node.cli.importer.live;
 
-import io.stanchion.node.cli.importer.ImportBatcher;
-import io.stanchion.node.cli.importer.MessageBatch;
-import io.stanchion.node.cli.importer.StoredMessage;
+import static io.stanchion.node.admin.HumanFormat.count;
+
 import io.stanchion.node.cli.importer.filestore.ChannelMessages;
+import io.stanchion.node.oldstore.ImportBatcher;
+import io.stanchion.node.oldstore.MessageBatch;
+import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.CommandProto;
@@ -163,7 +165,7 @@ final class ChannelCopy {
     private boolean isReady(StoredMessage message) {
         if (message.data().length > ChannelMessages.MESSAGE_BYTES_MAX) {
             fail("message " + message.sequence() + " has " + message.data().length
-                    + " bytes, and Stanchion stores messages up to 1 MB; the channel ends before it");
+                    + " bytes, and Stanchion stores messages up to 64 MB; the channel ends before it");
             return false;
         }
         long aheadNanos = message.timestampNanos() - TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
@@ -270,10 +272,12 @@ final class ChannelCopy {
             notes.add("the old server no longer has this channel; if it is not needed, " + DELETE_HERE);
         }
         if (expired > 0) {
-            notes.add("the limits of the old server deleted " + expired + " messages before they were copied");
+            notes.add("the limits of the old server deleted "
+                    + count(expired, "message before it was", "messages before they were") + " copied");
         }
         if (placeholders > 0) {
-            notes.add(placeholders + " messages are missing at the old server; they are empty here");
+            notes.add(count(placeholders, "message is", "messages are") + " missing at the old server; "
+                    + (placeholders == 1 ? "it is" : "they are") + " empty here");
         }
         if (fromFuture > 0) {
             notes.add("timestamps were more than a minute in the future; those messages have the time of the import");

@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.stanchion.node.cli.importer.RaftLogWriter;
 import io.stanchion.node.cli.importer.StoreWriter;
-import io.stanchion.node.cli.importer.StoredDurable;
-import io.stanchion.node.cli.importer.StoredMessage;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.oldstore.StoredDurable;
+import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.proto.filestore.AddSubscription;
 import io.stanchion.proto.filestore.ChannelSnapshot;
 import io.stanchion.proto.filestore.RaftOperation;
@@ -152,7 +152,7 @@ class OldClusterTest {
 
         assertThat(read("a", "b")).containsExactly("order 1", "order 2", "order 3");
         assertThatThrownBy(() -> read("a"))
-                .hasMessageContainingAll("message 2 is in none of the files", "its index goes to message 3");
+                .hasMessageContainingAll("message 2 is missing", "its index goes to message 3");
     }
 
     @Test
