@@ -162,7 +162,9 @@ final class ClientServices {
             ExternalNats nats = closeStack.add(
                     "connection to NATS", ExternalClientAccess.connect(config, member.reports()::onFault));
             this.bus = nats;
-            member.discovery().announceOn(nats);
+            if (!config.streaming().partitioning()) {
+                member.discovery().announceOn(nats);
+            }
             this.paths = closeStack.add("requests", newPaths(accounts));
             this.access = new ExternalClientAccess(
                     config,

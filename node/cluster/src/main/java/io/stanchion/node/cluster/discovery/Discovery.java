@@ -122,7 +122,7 @@ public final class Discovery implements AutoCloseable {
         cluster.follow(members);
     }
 
-    /** Also finds nodes through an external NATS server. */
+    /** Also finds nodes through an external NATS server. Not for a partition: it would find those of the other partitions. */
     public void announceOn(MessageBus nats) {
         if (isOn()) {
             Announcements.Sender sender =

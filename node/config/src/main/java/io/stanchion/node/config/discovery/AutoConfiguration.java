@@ -6,6 +6,7 @@ import io.stanchion.node.config.DiscoveryConfig;
 import io.stanchion.node.config.io.OldServerStore;
 import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.ExternalSettings;
+import io.stanchion.node.config.settings.PartitionSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
 import io.stanchion.node.config.settings.ServerModes;
 import io.stanchion.node.config.settings.Setting;
@@ -56,7 +57,20 @@ public final class AutoConfiguration {
     /** Reports what keeps a node without {@code peers} from starting. */
     public static void check(SettingValues values, Path directory, ConfigErrors errors) {
         PeerSecuritySettings.checkPresenceWithoutPeers(values, errors);
-        new AutoConfiguration(values, directory, errors).checkPorts(errors);
+        AutoConfiguration auto = new AutoConfiguration(values, directory, errors);
+        auto.checkPorts(errors);
+        auto.checkPartition(errors);
+    }
+
+    private void checkPartition(ConfigErrors errors) {
+        if (values.get(PartitionSettings.PARTITIONING)
+                && !values.get(ExternalSettings.NATS_SERVER).isEmpty()
+                && block.seeds().isEmpty()) {
+            errors.add(
+                    values.locationOf(PartitionSettings.PARTITIONING),
+                    "partitioning: all partitions have one cluster ID, so the NATS server cannot tell which nodes belong"
+                            + " together; list the nodes of this partition in streaming.cluster.seeds or peers");
+        }
     }
 
     /** Warns of the settings of auto configuration in a node that does not use it. */

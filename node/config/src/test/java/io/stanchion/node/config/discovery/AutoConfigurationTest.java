@@ -90,6 +90,23 @@ class AutoConfigurationTest {
                 .contains("streaming.cluster.secret", "STANCHION_CLUSTER_SECRET");
     }
 
+    @Test
+    void shouldRequireSeedsOfAPartition() throws Exception {
+        String partition = """
+                streaming { nats_server_url: "nats://x:4222", partitioning: true, store_limits { channels { a: {} } } }
+                """;
+
+        assertThat(file.problems(partition, "-clustered"))
+                .singleElement()
+                .asString()
+                .contains("streaming.cluster.seeds");
+        assertThat(file.load(partition, "-clustered", "-a", "127.0.0.1", "-cluster_seeds", "y:6222")
+                        .cluster()
+                        .discovery()
+                        .seeds())
+                .hasSize(1);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             routes: ["nats://u:sesame@x:y"] | cluster.routes: has an invalid address
