@@ -13,6 +13,7 @@ import java.util.List;
  *
  * @param members as in {@link ClusterConfig}
  * @param isStandalone as in {@link ClusterConfig}
+ * @param isPartition whether other clusters may have the same cluster ID
  * @param directory the data directory; ignored for a store in memory
  */
 public record NodeContact(
@@ -20,6 +21,7 @@ public record NodeContact(
         Member self,
         List<Member> members,
         boolean isStandalone,
+        boolean isPartition,
         String listenHost,
         PeerSecurity security,
         NodeConfig.Store store,
@@ -32,6 +34,7 @@ public record NodeContact(
                 cluster.self(),
                 cluster.members(),
                 cluster.isStandalone(),
+                config.streaming().partitioning(),
                 cluster.listenHost(),
                 cluster.security(),
                 config.store(),
@@ -39,7 +42,7 @@ public record NodeContact(
     }
 
     public NodeContact with(PeerSecurity renewed) {
-        return new NodeContact(clusterId, self, members, isStandalone, listenHost, renewed, store, directory);
+        return new NodeContact(clusterId, self, members, isStandalone, isPartition, listenHost, renewed, store, directory);
     }
 
     /** Includes the secret of the cluster. File names are made absolute. */
@@ -51,6 +54,7 @@ public record NodeContact(
             write(member, out);
         }
         out.writeBoolean(isStandalone);
+        out.writeBoolean(isPartition);
         out.writeUTF(listenHost);
         security.writeTo(out);
         out.writeUTF(store.name());
@@ -73,6 +77,7 @@ public record NodeContact(
                 clusterId,
                 self,
                 members,
+                in.readBoolean(),
                 in.readBoolean(),
                 in.readUTF(),
                 PeerSecurity.readFrom(in),

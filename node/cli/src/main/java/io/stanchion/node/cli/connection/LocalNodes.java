@@ -111,8 +111,11 @@ final class LocalNodes {
                             .anyMatch(member -> member.host().equals(node.host()) && member.peerPort() == node.port());
         }
 
-        /** Partitions have the same cluster ID, so only their members tell them apart. */
-        boolean sharesMemberWith(Running other) {
+        /** Partitions have the same cluster ID, so only their members tell them apart. A node without peers lists only itself. */
+        boolean isInClusterOf(Running other) {
+            if (contact.members().size() == 1 || other.contact.members().size() == 1) {
+                return equals(other) || !(contact.isPartition() || other.contact.isPartition());
+            }
             return contact.members().stream()
                     .anyMatch(member -> other.knows(new PeerAddress("", member.host(), member.peerPort())));
         }
@@ -322,7 +325,7 @@ final class LocalNodes {
                                 .count()
                         == 1
                 && (running.size() == 1 || running.stream().noneMatch(each -> each.contact.isStandalone()))
-                && running.stream().allMatch(running.get(0)::sharesMemberWith);
+                && running.stream().allMatch(running.get(0)::isInClusterOf);
         if (!isOne) {
             throw new IOException(
                     "several clusters have nodes on this machine; choose one with --peer HOST:PORT: " + names);

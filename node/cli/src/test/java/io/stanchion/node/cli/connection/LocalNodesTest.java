@@ -32,6 +32,7 @@ class LocalNodesTest {
                 members.get(0),
                 members,
                 members.size() == 1,
+                false,
                 listenHost,
                 PeerSecurity.NONE,
                 NodeConfig.Store.FILE,
@@ -61,6 +62,32 @@ class LocalNodesTest {
                 .hasMessageContaining("several clusters")
                 .hasMessageContaining("node a of bills");
         assertThatThrownBy(() -> LocalNodes.choose(List.of(single()))).hasMessageContaining("is standalone");
+    }
+
+    private static Running withoutPeers(int peerPort, boolean isPartition) {
+        Member self = new Member("n" + peerPort, "10.0.0.1", peerPort, peerPort + 1);
+        NodeContact contact = new NodeContact(
+                "shop",
+                self,
+                List.of(self),
+                false,
+                isPartition,
+                "0.0.0.0",
+                PeerSecurity.NONE,
+                NodeConfig.Store.FILE,
+                Path.of("/nowhere/data"));
+        return Running.of(peerPort, contact, TrustedUsers.ofCommand(null));
+    }
+
+    @Test
+    void shouldTakeNodesWithoutPeersForOneClusterUnlessTheyArePartitions() throws Exception {
+        assertThat(LocalNodes.choose(List.of(withoutPeers(6222, false), withoutPeers(7222, false)))
+                        .addresses())
+                .hasSize(2);
+        assertThat(LocalNodes.choose(List.of(withoutPeers(6222, true))).addresses())
+                .hasSize(1);
+        assertThatThrownBy(() -> LocalNodes.choose(List.of(withoutPeers(6222, true), withoutPeers(7222, true))))
+                .hasMessageContaining("several clusters");
     }
 
     @Test

@@ -83,7 +83,7 @@ public final class AutoConfiguration {
                 .filter(setting -> !values.get(setting).equals(setting.defaultValue()))
                 .forEach(setting -> errors.warn(
                         values.locationOf(setting),
-                        setting.name() + ": no effect here: it is for a cluster without streaming.cluster.peers"));
+                        setting.name() + ": no effect here: it is for a node with -clustered and without peers"));
     }
 
     private void checkPorts(ConfigErrors errors) {
