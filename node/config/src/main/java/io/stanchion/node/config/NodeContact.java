@@ -42,7 +42,8 @@ public record NodeContact(
     }
 
     public NodeContact with(PeerSecurity renewed) {
-        return new NodeContact(clusterId, self, members, isStandalone, isPartition, listenHost, renewed, store, directory);
+        return new NodeContact(
+                clusterId, self, members, isStandalone, isPartition, listenHost, renewed, store, directory);
     }
 
     /** Includes the secret of the cluster. File names are made absolute. */

@@ -26,7 +26,7 @@ final class Dialer {
     /** A name may get further addresses, so even a known one is called again. */
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A stranger can announce ever new names, each with many silent addresses. */
+    /** Any NATS client can announce ever new names, each with many silent addresses. */
     static final int ANNOUNCED_CALLS_MAX = 64;
 
     private final Exchange exchange;
