@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param members as in {@link ClusterConfig}
  * @param isStandalone as in {@link ClusterConfig}
- * @param isPartition whether other clusters may have the same ID
+ * @param isPartition whether other clusters may have the same cluster ID
  * @param directory the data directory; ignored for a store in memory
  */
 public record NodeContact(
