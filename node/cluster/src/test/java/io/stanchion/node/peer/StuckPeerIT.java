@@ -140,7 +140,9 @@ class StuckPeerIT {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(MeshFrame hello) {
-                    answers.onNext(MeshReply.getDefaultInstance());
+                    answers.onNext(MeshReply.newBuilder()
+                            .setHello(Hello.getDefaultInstance())
+                            .build());
                 }
 
                 @Override
