@@ -198,6 +198,35 @@ class SqlTransferIT {
 
     @Soak
     @Test
+    void shouldExportOneAccountWithoutItsNameAndWithoutTheOthers() throws Exception {
+        String accounts = TestCluster.LONG_LOGIN_TIMEOUT + """
+                accounts { BILLING { users: [{ user: bob, password: pw }] }, SHOP { users: [{ user: ann, password: pw }] } }
+                """;
+        TestDatabase target = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        try (TestCluster cluster =
+                        TestCluster.startWith(accounts, 1, List.of("account: SHOP, more_accounts: BILLING"));
+                StanClients shop = new StanClients(cluster, "ann");
+                StanClients billing = new StanClients(cluster, "bob")) {
+            publish(shop.open("alice", cluster.awaitLeader()), "orders", "of the shop");
+            StreamingConnection alice = billing.open("alice", cluster.awaitLeader());
+            publish(alice, "orders", "m1");
+            publish(alice, "orders", "m2");
+            consume(alice, List.of(1L), "m1", "m2");
+            publish(alice, "orders", "m3");
+            await().untilAsserted(() -> run(0, cluster, "channels"));
+
+            assertThat(run(0, cluster, "export", "--sql", target.source(), "--account=BILLING"))
+                    .contains("orders 3 1..3 2", "its own database: the home account");
+        }
+
+        assertThat(target.count("Channels")).isOne();
+        try (OldSqlServer old = new OldSqlServer(target, List.of())) {
+            consume(old.open("alice"), List.of(), "m2", "m3");
+        }
+    }
+
+    @Soak
+    @Test
     void shouldNotImportAChannelWithMissingOrCorruptRowsUnlessTheOperatorAgrees() throws Exception {
         TestDatabase source = TestDatabase.create(Dialect.POSTGRES);
         try (TestCluster cluster = startCluster(1)) {

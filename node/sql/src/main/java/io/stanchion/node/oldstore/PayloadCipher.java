@@ -1,11 +1,15 @@
 package io.stanchion.node.oldstore;
 
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import javax.crypto.Cipher;
+import javax.crypto.CipherOutputStream;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -80,20 +84,21 @@ public final class PayloadCipher {
     }
 
     /** Encrypts with a random nonce. An empty payload stays empty, as in the old server. */
-    public byte[] encrypt(byte[] payload, boolean isChaCha) {
-        if (payload.length == 0) {
+    public ByteString encrypt(ByteString payload, boolean isChaCha) {
+        if (payload.isEmpty()) {
             return payload;
         }
         byte[] header = new byte[1 + NONCE_LENGTH];
         RANDOM.nextBytes(header);
         header[0] = (byte) (isChaCha ? CHACHA : AES);
-        byte[] encrypted = Arrays.copyOf(header, OVERHEAD + payload.length);
-        try {
-            cipher(Cipher.ENCRYPT_MODE, header).doFinal(payload, 0, payload.length, encrypted, header.length);
-            return encrypted;
-        } catch (GeneralSecurityException e) {
+        ByteString.Output encrypted = ByteString.newOutput(OVERHEAD + payload.size());
+        encrypted.write(header, 0, header.length);
+        try (OutputStream out = new CipherOutputStream(encrypted, cipher(Cipher.ENCRYPT_MODE, header))) {
+            payload.writeTo(out); // a large payload chunk by chunk
+        } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException(e); // every JVM supports both ciphers
         }
+        return encrypted.toByteString();
     }
 
     /** @param header begins with the code of the cipher and the nonce */

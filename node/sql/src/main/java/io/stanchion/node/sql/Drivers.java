@@ -22,9 +22,9 @@ final class Drivers {
 
     /** Those of this installation. */
     static final Drivers INSTALLED = new Drivers(
-            System.getenv().containsKey(VARIABLE)
-                    ? Path.of(System.getenv().getOrDefault(VARIABLE, ""))
-                    : Path.of(System.getProperty("stanchion.home", ""), "drivers"),
+            System.getenv().getOrDefault(VARIABLE, "").isEmpty() // an empty path would be the working directory
+                    ? Path.of(System.getProperty("stanchion.home", ""), "drivers")
+                    : Path.of(System.getenv().getOrDefault(VARIABLE, "")),
             Drivers.class.getClassLoader());
 
     private final Path directory;

@@ -199,7 +199,8 @@ public final class Schema {
         }
         long column = number("SELECT MIN(character_octet_length) FROM information_schema.columns"
                 + " WHERE table_schema = DATABASE() AND table_name = 'Messages' AND column_name = 'data'");
-        return Math.min(column, number("SELECT @@max_allowed_packet") - STATEMENT_BYTES);
+        long packet = number("SELECT @@max_allowed_packet") - STATEMENT_BYTES;
+        return Math.min(column, packet / 2); // a driver may escape every byte
     }
 
     private long number(String query) throws SQLException {

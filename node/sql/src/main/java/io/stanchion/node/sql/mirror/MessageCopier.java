@@ -27,6 +27,13 @@ final class MessageCopier {
 
     private record Message(long sequence, long timestampNanos, ByteString record) {}
 
+    /** Stops a read. Its range is chosen by the average size of the messages, so the rest of it may be gigabytes. */
+    private static final class EndOfPage extends RuntimeException {
+        EndOfPage() {
+            super(null, null, false, false);
+        }
+    }
+
     MessageCopier(SqlConnection connection, RowWriter rows, MessageReader messages) {
         this.connection = connection;
         this.rows = rows;
@@ -76,12 +83,20 @@ final class MessageCopier {
         List<Message> page = new ArrayList<>();
         if (bytesLeft > 0) {
             long last = Math.min(channel.last(), first + bytesLeft / (channel.averageBytes() + ROW_BYTES));
-            messages.read(channel.id(), first, last, (sequence, timestampNanos, record) -> {
-                if (bytesLeft > 0 && sequence == first + page.size()) {
-                    page.add(new Message(sequence, timestampNanos, record));
-                    bytesLeft -= record.size() + ROW_BYTES;
-                }
-            });
+            try {
+                messages.read(channel.id(), first, last, (sequence, timestampNanos, record) -> {
+                    boolean isNext = sequence == first + page.size();
+                    if (isNext) {
+                        page.add(new Message(sequence, timestampNanos, record));
+                        bytesLeft -= record.size() + ROW_BYTES;
+                    }
+                    if (!isNext || bytesLeft <= 0) {
+                        throw new EndOfPage();
+                    }
+                });
+            } catch (EndOfPage e) {
+                return page;
+            }
         }
         return page;
     }

@@ -1,7 +1,9 @@
 package io.stanchion.node.sql.mirror;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.node.sql.Schema;
 import io.stanchion.node.sql.mirror.MirrorTables.State;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import java.security.SecureRandom;
 import java.sql.SQLException;
@@ -105,11 +107,17 @@ final class WriterClaim {
         }
         boolean[] isSame = {true};
         if (!target.isStore() && !stored.isEmpty()) { // a cache may have adjusted the timestamps that it has loaded
-            messages.read(
-                    channel.id(),
-                    stored.last,
-                    stored.last,
-                    (sequence, timestampNanos, record) -> isSame[0] = timestampNanos == stored.scannedTimestampNanos);
+            messages.read(channel.id(), stored.last, stored.last, new MessageReader.ReferenceSink() {
+                @Override
+                public void onMessage(long sequence, long timestampNanos, ByteString record) {
+                    isSame[0] = timestampNanos == stored.scannedTimestampNanos;
+                }
+
+                @Override
+                public void onLargeMessage(long sequence, long timestampNanos, LargeRecord record) {
+                    onMessage(sequence, timestampNanos, ByteString.EMPTY);
+                }
+            });
         }
         return isSame[0];
     }

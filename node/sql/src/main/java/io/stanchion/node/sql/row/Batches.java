@@ -1,5 +1,6 @@
 package io.stanchion.node.sql.row;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.node.sql.SqlSource;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
@@ -26,7 +27,7 @@ final class Batches implements AutoCloseable {
         this.connection = connection;
     }
 
-    /** @param values an Integer, Long, Boolean, String or byte array for each parameter */
+    /** @param values an Integer, Long, Boolean, String, byte array or ByteString for each parameter */
     void add(String sql, Object... values) throws SQLException {
         PreparedStatement statement = prepared.get(sql);
         if (statement == null) {
@@ -35,18 +36,37 @@ final class Batches implements AutoCloseable {
         }
         long size = 0;
         for (Object value : values) {
-            size += value instanceof byte[] array ? array.length : Long.BYTES;
+            size += sizeOf(value);
         }
         if (!statement.equals(current) || rows == ROWS_MAX || bytes + size > BYTES_MAX) {
             flush();
         }
         for (int i = 0; i < values.length; i++) {
-            statement.setObject(i + 1, values[i]);
+            set(statement, i + 1, values[i]);
         }
         statement.addBatch();
+        statement.clearParameters(); // or the statement keeps the last message in memory
         current = statement;
         rows++;
         bytes += size;
+    }
+
+    private static int sizeOf(Object value) {
+        if (value instanceof ByteString content) {
+            return content.size();
+        }
+        return value instanceof byte[] array ? array.length : Long.BYTES;
+    }
+
+    /** A large value is a batch of its own. It is streamed, because a driver would copy an array. */
+    private static void set(PreparedStatement statement, int parameter, Object value) throws SQLException {
+        if (!(value instanceof ByteString content)) {
+            statement.setObject(parameter, value);
+        } else if (content.size() > BYTES_MAX) {
+            statement.setBinaryStream(parameter, content.newInput(), content.size());
+        } else {
+            statement.setBytes(parameter, content.toByteArray());
+        }
     }
 
     void flush() throws SQLException {

@@ -2,9 +2,9 @@ package io.stanchion.node.sql.row;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.stanchion.node.oldstore.PayloadCipher;
+import io.stanchion.proto.Varints;
 import io.stanchion.proto.stan.MsgProto;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,37 +26,36 @@ final class MessageCodec {
         return channel;
     }
 
-    /** @param record the fields {@code reply} and {@code data} of the message */
-    byte[] encode(long sequence, long timestampNanos, ByteString record) {
+    /** @param record the fields {@code reply} and {@code data} of the message. Unless it is encrypted, the result shares its memory */
+    ByteString encode(long sequence, long timestampNanos, ByteString record) {
+        MsgProto head =
+                MsgProto.newBuilder().setSequence(sequence).setSubject(channel).build();
+        MsgProto tail = MsgProto.newBuilder().setTimestamp(timestampNanos).build();
         try {
             ByteString fields = cipher == null ? record : encrypt(record, cipher);
-            int length = CodedOutputStream.computeUInt64Size(MsgProto.SEQUENCE_FIELD_NUMBER, sequence)
-                    + CodedOutputStream.computeStringSize(MsgProto.SUBJECT_FIELD_NUMBER, channel)
-                    + fields.size()
-                    + CodedOutputStream.computeInt64Size(MsgProto.TIMESTAMP_FIELD_NUMBER, timestampNanos);
-            byte[] encoded = new byte[length];
-            CodedOutputStream out = CodedOutputStream.newInstance(encoded);
-            out.writeUInt64(MsgProto.SEQUENCE_FIELD_NUMBER, sequence);
-            out.writeString(MsgProto.SUBJECT_FIELD_NUMBER, channel);
-            out.writeRawBytes(fields);
-            out.writeInt64(MsgProto.TIMESTAMP_FIELD_NUMBER, timestampNanos);
-            return encoded;
+            return head.toByteString().concat(fields).concat(tail.toByteString());
         } catch (IOException e) {
             throw new UncheckedIOException("message " + sequence + " of channel " + channel + " is malformed", e);
         }
     }
 
-    /** Not with the generated parser, which refuses a reply subject that is not UTF-8. */
+    /** Not with the generated parser, which copies the data, and refuses a reply subject that is not UTF-8. */
     private ByteString encrypt(ByteString record, PayloadCipher cipher) throws IOException {
-        ByteString.Output fields = ByteString.newOutput(record.size() + 2 * PayloadCipher.OVERHEAD);
-        CodedOutputStream out = CodedOutputStream.newInstance(fields, 64);
+        ByteString fields = ByteString.EMPTY;
         CodedInputStream in = record.newCodedInput();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            int field = WireFormat.getTagFieldNumber(tag);
-            byte[] value = in.readByteArray();
-            out.writeByteArray(field, field == MsgProto.DATA_FIELD_NUMBER ? cipher.encrypt(value, isChaCha) : value);
+            int length = in.readRawVarint32();
+            in.skipRawBytes(length);
+            ByteString value = record.substring(in.getTotalBytesRead() - length, in.getTotalBytesRead());
+            boolean isData = WireFormat.getTagFieldNumber(tag) == MsgProto.DATA_FIELD_NUMBER;
+            fields = fields.concat(field(tag, isData ? cipher.encrypt(value, isChaCha) : value));
         }
-        out.flush();
-        return fields.toByteString();
+        return fields;
+    }
+
+    private static ByteString field(int tag, ByteString value) {
+        byte[] head = new byte[2 * Varints.BYTES_MAX];
+        int length = Varints.write(value.size(), head, Varints.write(tag, head, 0));
+        return ByteString.copyFrom(head, 0, length).concat(value);
     }
 }

@@ -108,14 +108,14 @@ public final class RowWriter implements AutoCloseable {
         if (!codec.channel().equals(channel.name())) {
             codec = new MessageCodec(channel.name(), encryption);
         }
-        byte[] data = codec.encode(sequence, timestampNanos, record);
-        if (data.length > messageBytesMax) {
+        ByteString data = codec.encode(sequence, timestampNanos, record);
+        if (data.size() > messageBytesMax) {
             throw new SQLDataException(
-                    "message " + sequence + " of channel " + channel.name() + " has " + data.length
+                    "message " + sequence + " of channel " + channel.name() + " has " + data.size()
                             + " bytes, and " + source + " stores at most " + messageBytesMax
-                            + "; run \"ALTER TABLE Messages MODIFY data LONGBLOB\", and if that is done, raise max_allowed_packet");
+                            + "; run \"ALTER TABLE Messages MODIFY data LONGBLOB\", and if that is done, raise max_allowed_packet to more than twice the size of a message");
         }
-        batches.add(ADD_MESSAGE, channel.id(), sequence, timestampNanos, data.length, data);
+        batches.add(ADD_MESSAGE, channel.id(), sequence, timestampNanos, data.size(), data);
     }
 
     /**

@@ -1,7 +1,10 @@
 package io.stanchion.node.sql.store;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.node.raft.Admission;
 import io.stanchion.node.sql.mirror.DatabaseCapacity;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.Records;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import java.util.function.BooleanSupplier;
@@ -27,7 +30,6 @@ public record SqlAdmission(DatabaseCapacity capacity, BooleanSupplier isDown) im
         return bytes > capacity.messageBytesMax() ? Refusal.Code.TOO_LARGE : Refusal.Code.NONE;
     }
 
-    /** The records of a command count as one message. */
     @Override
     public Refusal.Code refusalOf(CommandProto command) {
         return switch (command.getCommandCase()) {
@@ -40,19 +42,34 @@ public record SqlAdmission(DatabaseCapacity capacity, BooleanSupplier isDown) im
             case APPEND ->
                 refusalOf(
                         command.getAppend().getChannel(),
-                        command.getAppend().getRecords().size());
+                        largestOf(command.getAppend().getRecords())
+                                + command.getUpload().getBytes());
             case IMPORT_MESSAGES ->
                 refusalOf(
                         command.getImportMessages().getChannel(),
-                        command.getImportMessages().getRecords().size());
+                        largestOf(command.getImportMessages().getRecords())
+                                + command.getUpload().getBytes());
             case DEAD_LETTERS ->
                 command.getDeadLetters().getLettersList().stream()
-                        .map(letter -> refusalOf(
-                                letter.getChannel(), letter.getRecord().size()))
+                        .map(letter -> refusalOf(letter.getChannel(), bytesOfLetter(letter.getRecord())))
                         .filter(code -> code != Refusal.Code.NONE)
                         .findFirst()
                         .orElse(Refusal.Code.NONE);
             default -> Refusal.Code.NONE;
         };
+    }
+
+    private static long largestOf(ByteString run) {
+        long largest = 0;
+        for (Records records = new Records(run); records.next(); ) {
+            largest = Math.max(largest, records.end() - records.start());
+        }
+        return largest;
+    }
+
+    /** The letter of a large message only refers to the data, but its row has all of it. */
+    private static long bytesOfLetter(ByteString run) {
+        LargeRecord large = LargeRecord.tryParseRun(run);
+        return run.size() + (large == null ? 0L : large.dataBytes());
     }
 }

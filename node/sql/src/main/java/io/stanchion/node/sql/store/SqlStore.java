@@ -207,7 +207,7 @@ public final class SqlStore implements StoreLock {
         if (capacity.messageBytesMax() < config.gateway().limits().payloadMaxBytes()) {
             log.warn(
                     "STREAM: sql: {} stores at most {} bytes for a message, and larger ones are refused; run \"ALTER TABLE"
-                            + " Messages MODIFY data LONGBLOB\", and if that is done, raise max_allowed_packet",
+                            + " Messages MODIFY data LONGBLOB\", and if that is done, raise max_allowed_packet to more than twice the size of a message",
                     source,
                     capacity.messageBytesMax());
         }

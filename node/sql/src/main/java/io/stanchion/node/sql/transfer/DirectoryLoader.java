@@ -10,6 +10,7 @@ import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.node.sql.SqlSource;
 import io.stanchion.node.sql.row.ChannelRow;
 import io.stanchion.node.sql.row.SubscriptionRow;
+import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.ImportReply;
 import io.stanchion.proto.filestore.ServerInfo;
@@ -29,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Creates the data directory of a single node from a database, while the node does not run. Messages keep their sequences and timestamps,
  * consumers their positions, and sessions continue. Channels and subscriptions get new IDs, in the home account. The database is only read,
- * and only a few megabytes of its messages are in memory at a time.
+ * and only a few megabytes of its messages, or two large ones, are in memory at a time.
  */
 public final class DirectoryLoader {
     /** The clock of the previous writer may have been ahead of ours. If it was by more than this, timestamps are not kept. */
@@ -147,6 +148,10 @@ public final class DirectoryLoader {
                         + " WHERE id = " + channel.id() + "; DELETE FROM Messages WHERE id = " + channel.id()
                         + " AND seq < "
                         + expected + "\"");
+            } else if (next.data().length > LargeRecord.DATA_BYTES_MAX) {
+                throw new SQLException("message " + expected + " of channel " + channel.name() + " has "
+                        + next.data().length + " bytes, and at most " + LargeRecord.DATA_BYTES_MAX
+                        + " can be stored; delete it and the earlier messages of that channel from table Messages");
             } else if (!batch.hasCapacityFor(next)) {
                 add(batch, batcher);
                 batch = new MessageBatch(channel.name(), batch.lastNanos());

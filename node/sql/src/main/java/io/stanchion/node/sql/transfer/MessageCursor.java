@@ -3,6 +3,7 @@ package io.stanchion.node.sql.transfer;
 import io.stanchion.node.oldstore.PayloadCipher;
 import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.node.sql.row.ChannelRow;
+import io.stanchion.raftsm.store.HeapCheck;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.sql.PreparedStatement;
@@ -20,6 +21,9 @@ public final class MessageCursor {
 
     /** A larger message is a page of its own. */
     private static final int PAGE_BYTES_MAX = 4 << 20;
+
+    /** A driver may receive a row as hex digits, and it is copied to parse, decrypt and send it, while the previous one is still in use. */
+    private static final int HEAP_BYTES_PER_BYTE = 12;
 
     /** Most cursors are asked for the first message only. */
     private static final int FIRST_PAGE_ROWS = 8;
@@ -86,8 +90,17 @@ public final class MessageCursor {
                     break;
                 }
                 end = row.getLong(1);
+                checkHeap(end, row.getLong(2));
             }
             return end;
+        }
+    }
+
+    private void checkHeap(long sequence, long bytes) throws SQLException {
+        if (bytes > HeapCheck.HEAP_BYTES / HEAP_BYTES_PER_BYTE) {
+            long neededMegabytes = (long) (HeapCheck.XMX_FACTOR * HEAP_BYTES_PER_BYTE * ((bytes >> 20) + 1));
+            throw new SQLException(describe(sequence) + " has " + bytes + " bytes, too many for a heap of "
+                    + (HeapCheck.HEAP_BYTES >> 20) + " MB; set STANCHION_HEAP to at least " + neededMegabytes + "m");
         }
     }
 

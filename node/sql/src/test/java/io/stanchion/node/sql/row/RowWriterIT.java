@@ -63,6 +63,21 @@ class RowWriterIT {
     }
 
     @Test
+    void shouldStoreTheLargestMessageThatItAcceptsEvenIfEveryByteIsEscaped() throws Exception {
+        TestDatabase database = TestDatabase.create(Dialect.MYSQL);
+        try (Connection connection = database.sqlSource().connect()) {
+            Schema schema = new Schema(database.sqlSource(), connection);
+            schema.create();
+            try (RowWriter writer = new RowWriter(database.sqlSource(), connection, PayloadEncryption.NONE)) {
+                writer.addMessage(ORDERS, 1, 1, record((int) schema.messageBytesMax() - 32));
+                writer.flush();
+                connection.commit();
+            }
+        }
+        assertThat(database.count("Messages WHERE LENGTH(data) = size")).isOne();
+    }
+
+    @Test
     void shouldRefuseAMessageThatMySqlsBlobCannotHold() throws Exception {
         TestDatabase database = TestDatabase.create(Dialect.MYSQL).createOldSchema();
         try (Connection connection = database.sqlSource().connect();
