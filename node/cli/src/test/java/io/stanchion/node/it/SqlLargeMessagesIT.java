@@ -75,7 +75,7 @@ class SqlLargeMessagesIT {
                         .contains("message 2 of channel orders", "set STANCHION_HEAP");
                 run(0, "1g", "import", "-c", second, "--sql", exported.source());
                 run(0, "1g", "import", "-c", second, "--sql", exported.source(), "--verify");
-                await().until(() -> mirror.count("Messages") == SIZES.size());
+                SqlMirrorIT.awaitTables().until(() -> mirror.count("Messages") == SIZES.size());
             }
             assertThat(fingerprints(mirror)).isEqualTo(published);
         }

@@ -12,9 +12,11 @@ import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.testkit.Soak;
 import java.net.http.HttpResponse;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,7 +45,8 @@ class SqlMirrorIT {
                             .build());
             session.subscribe("other", new Received());
             publish(session, "orders", "a", "b");
-            await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1a", "2b"));
+            awaitTables()
+                    .untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1a", "2b"));
             await().until(() -> database.count("SubsPending WHERE pending = '[1,2]'") == 1);
             received.ackAll();
             await().until(() ->
@@ -72,7 +75,8 @@ class SqlMirrorIT {
             try (StanClients clients = new StanClients(cluster)) {
                 publish(clients.open("client", node), "orders", "a");
             }
-            await().untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1a"));
+            awaitTables()
+                    .untilAsserted(() -> assertThat(tables.messages("orders")).containsExactly("1a"));
             tables.database()
                     .execute("UPDATE StanchionMirror SET term = 0, logindex = -1"); // as if the new log had passed them
             node.stopAbruptly();
@@ -104,7 +108,7 @@ class SqlMirrorIT {
                 publishNumbers(session, 1, 25_000);
                 TestNode stopped = cluster.stopLeader();
                 publishNumbers(session, 25_001, 26_000);
-                await().until(() -> tables.database().count("Messages") == 26_002);
+                awaitTables().until(() -> tables.database().count("Messages") == 26_002);
                 cluster.restart(stopped);
 
                 server.stop();
@@ -130,6 +134,11 @@ class SqlMirrorIT {
                 assertThat(tables.messages("recreated")).containsExactly("1x", "2y", "3z");
             }
         }
+    }
+
+    /** The mirror creates its tables in the background, and queries fail until then. */
+    static ConditionFactory awaitTables() {
+        return await().ignoreExceptionsInstanceOf(SQLException.class);
     }
 
     /** Changes the channel "orders". */
