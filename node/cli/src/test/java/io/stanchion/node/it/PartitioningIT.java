@@ -331,7 +331,8 @@ class PartitioningIT {
     @Soak
     @Test
     void shouldNotJoinAnotherPartitionThatHasTheSameSecret() throws Exception {
-        String founder = "cluster { bootstrap: true, secret: \"known to both partitions\" }";
+        String founder = "cluster { bootstrap: true, bootstrap_expect: 1, secret: \"known to both partitions\","
+                + " seeds: [\"127.0.0.1:" + LoopbackPorts.free(1) + "\"] }";
         TestNode first =
                 network.start(1, network.settings("a"), founder).nodes().get(0);
         TestNode second =

@@ -17,6 +17,7 @@ import io.stanchion.proto.command.SubscribeProto;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.testkit.Soak;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.lang.ref.Reference;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -217,15 +218,21 @@ final class MemoryCostTest {
         leader.run();
     }
 
+    /** The current usage would include allocation buffers, which can have megabytes. */
+    private static long usedAfterLastCollection() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
+    }
+
     /** The serial collector leaves some garbage in place in three of four full collections. */
     private static long usedHeapWith(Object kept) {
         try {
             long least = Long.MAX_VALUE;
             for (int i = 0; i < 4; i++) {
                 ManagementFactory.getMemoryMXBean().gc();
-                least = Math.min(
-                        least,
-                        ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+                least = Math.min(least, usedAfterLastCollection());
             }
             return least;
         } finally {
