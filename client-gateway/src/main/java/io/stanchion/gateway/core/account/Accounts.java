@@ -91,7 +91,7 @@ public final class Accounts {
         }
     }
 
-    /** Releases the memory of requests to imported services that were not answered in time. To be called periodically. */
+    /** Releases the memory of requests to imported services that were not answered in time, and of routed replies. To be called periodically. */
     public void removeExpiredReplyPaths() {
         adding.lock();
         try {
@@ -112,7 +112,7 @@ public final class Accounts {
         }
     }
 
-    /** The {@link io.stanchion.gateway.core.router.SubscriptionCost} of all subscriptions of other nodes, in all accounts. */
+    /** The {@link io.stanchion.gateway.core.router.SubscriptionCost} of all subscriptions of other nodes and of their leaf nodes, in all accounts. */
     public long peerInterestBytes() {
         return peerInterestBytes.get();
     }

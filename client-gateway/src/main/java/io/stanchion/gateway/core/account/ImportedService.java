@@ -87,7 +87,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
         this.there = definition.mapping().reversed();
         this.rules = definition.responses();
         this.replies = new ReplyPaths(exporter, importer, rules, newCharge, nanoTime);
-        this.requests = importer.subscribe(definition.mapping().target(), null, Scope.NODE, this);
+        this.requests = importer.subscribe(definition.mapping().target(), null, Scope.IMPORT, this);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.node.peer.LocalIdentity;
@@ -165,16 +166,16 @@ public final class MeshLink implements AutoCloseable {
     }
 
     /** See {@link Peer#forward}. */
-    void forward(String account, Message message, List<Subject> queueGroups) {
+    void forward(String account, Message message, List<Subject> queueGroups, Origin origin) {
         LinkQueue open = queue;
         if (open != null && ChunkedBuffer.isChunked(message.content())) {
             RoutedMessage header =
-                    RoutedMessages.header(account, message, queueGroups).build();
+                    RoutedMessages.header(account, message, queueGroups, origin).build();
             ByteBuf content = message.content().retainedSlice();
             sent.addLarge(content.readableBytes());
             run(() -> offer(open, header, content));
         } else if (open != null) {
-            RoutedMessage routed = RoutedMessages.of(account, message, queueGroups);
+            RoutedMessage routed = RoutedMessages.of(account, message, queueGroups, origin);
             sent.add(routed);
             enqueue(open, routed);
         }

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.proto.Recipient;
@@ -174,7 +175,8 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
         List<Subject> groups = routed.getQueueGroupsCount() == 0
                 ? List.of()
                 : routed.getQueueGroupsList().stream().map(MeshLink::subject).toList();
-        mesh.routerOf(routed.getAccount()).deliverFromPeer(message, groups);
+        Origin origin = routed.hasOrigin() ? Origins.relayed(routed.getOrigin()) : Origin.MESH;
+        mesh.routerOf(routed.getAccount()).deliverFromPeer(message, groups, origin);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
@@ -278,6 +279,7 @@ public final class PeerMesh implements AutoCloseable {
                         MeshLink.subject(changed.getPattern()),
                         MeshLink.subjectOrNull(changed.getQueueGroup()),
                         Login.of(changed.getUser(), changed.getRestricted()),
+                        changed.hasOrigin() ? Origins.relayed(changed.getOrigin()) : Origin.MESH,
                         changed.getCount());
     }
 

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
@@ -184,7 +185,7 @@ class PrefetchBuffersTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups) {
+        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
             received.add(message.content().toString(StandardCharsets.UTF_8));
         }
 
