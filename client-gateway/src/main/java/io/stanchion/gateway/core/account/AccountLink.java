@@ -128,7 +128,8 @@ public final class AccountLink implements AutoCloseable {
     /** The announcements of the other server, for monitoring: each is a pattern, followed by the name of its queue group if it has one. */
     public List<String> interestList() {
         return link.interest().keySet().stream()
-                .map(key -> key.queueGroup() == null ? key.pattern().toString() : key.pattern() + " " + key.queueGroup())
+                .map(key ->
+                        key.queueGroup() == null ? key.pattern().toString() : key.pattern() + " " + key.queueGroup())
                 .toList();
     }
 

@@ -30,7 +30,12 @@ final class Interests {
         this(plain, peers, groups, NO_REMOTE, links);
     }
 
-    private Interests(LocalInterestList plain, Peer[] peers, GroupInterest[] groups, RemoteInterest[] remote, LinkInterests links) {
+    private Interests(
+            LocalInterestList plain,
+            Peer[] peers,
+            GroupInterest[] groups,
+            RemoteInterest[] remote,
+            LinkInterests links) {
         this.links = links;
         this.remote = remote;
         this.plain = plain;
@@ -100,7 +105,10 @@ final class Interests {
         if (groups.length > 0 || !links.isEmpty()) {
             Set<Subject> names = new LinkedHashSet<>();
             Arrays.stream(groups).map(GroupInterest::name).forEach(names::add);
-            links.all().stream().map(LinkInterest::queueGroup).filter(Objects::nonNull).forEach(names::add);
+            links.all().stream()
+                    .map(LinkInterest::queueGroup)
+                    .filter(Objects::nonNull)
+                    .forEach(names::add);
             names.forEach(visitor);
         }
     }

@@ -109,7 +109,10 @@ final class LocalInterestList {
             return size == 0 ? others : this;
         }
         return new LocalInterestList(
-                CopyOnWriteArrays.joined(chunks, others.chunks), size + others.size, services + others.services, nodeOnly + others.nodeOnly);
+                CopyOnWriteArrays.joined(chunks, others.chunks),
+                size + others.size,
+                services + others.services,
+                nodeOnly + others.nodeOnly);
     }
 
     /** The first subscriber that gets messages for this recipient, or the first of all without one; null if there is none. */

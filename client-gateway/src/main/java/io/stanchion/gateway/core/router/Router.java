@@ -59,7 +59,10 @@ public final class Router implements MessageBus {
     private volatile boolean sharesRequests;
 
     public Router() {
-        this(bytes -> {}, new Charge(ClientMemory.forEvictableEntries(), ClientMemory.Owner.of("", "", 0)), System::nanoTime);
+        this(
+                bytes -> {},
+                new Charge(ClientMemory.forEvictableEntries(), ClientMemory.Owner.of("", "", 0)),
+                System::nanoTime);
     }
 
     /**
@@ -170,7 +173,11 @@ public final class Router implements MessageBus {
 
     /** @param queueGroups null for all */
     private boolean deliver(
-            Message message, Interests interests, @Nullable List<Subject> queueGroups, Origin origin, ServiceMode services) {
+            Message message,
+            Interests interests,
+            @Nullable List<Subject> queueGroups,
+            Origin origin,
+            ServiceMode services) {
         LinkDelivery delivery = new LinkDelivery(message, origin, interests);
         if (services == ServiceMode.SERVED) {
             delivery.includeServices();
@@ -255,7 +262,10 @@ public final class Router implements MessageBus {
     /** Whether more than one node has a subscriber to exactly this subject. Each link counts as a node. */
     public boolean isOnSeveralNodes(Subject subject) {
         Interests interests = trie().exactly(subject);
-        return Math.min(1, interests.plain().size()) + interests.peers().length + interests.links().plain().size() > 1;
+        return Math.min(1, interests.plain().size())
+                        + interests.peers().length
+                        + interests.links().plain().size()
+                > 1;
     }
 
     /**

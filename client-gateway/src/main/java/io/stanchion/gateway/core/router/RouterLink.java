@@ -71,7 +71,8 @@ public final class RouterLink implements AutoCloseable {
      * @param spokeCluster empty for that of the link
      * @return the change of the weight that counts
      */
-    public synchronized int onInterest(Subject pattern, @Nullable Subject queueGroup, String spokeCluster, long weight) {
+    public synchronized int onInterest(
+            Subject pattern, @Nullable Subject queueGroup, String spokeCluster, long weight) {
         if (isClosed || !pattern.isPattern() || pattern.tokenCount() > Subject.PATTERN_TOKENS_MAX) {
             return 0;
         }

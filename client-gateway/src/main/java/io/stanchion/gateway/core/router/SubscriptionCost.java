@@ -38,7 +38,11 @@ public final class SubscriptionCost {
     public static long link(Subject pattern, @Nullable Subject group, String spokeCluster, Login login) {
         return LOCAL_BYTES
                 + inTrie(pattern)
-                + 2 * (pattern.length() + length(group) + spokeCluster.length() + login.user().length());
+                + 2
+                        * (pattern.length()
+                                + length(group)
+                                + spokeCluster.length()
+                                + login.user().length());
     }
 
     private static long inTrie(Subject pattern) {

@@ -77,7 +77,8 @@ class LinkForwardingTest {
 
     @Test
     void shouldSendOneCopyWithAllQueueGroupsHoweverManyPatternsMatch() {
-        RecordingLink leaf = leaf("").subscribe("a.*").join("a.b", "q", 1).subscribe("a.>").join("*.b", "r", 2);
+        RecordingLink leaf =
+                leaf("").subscribe("a.*").join("a.b", "q", 1).subscribe("a.>").join("*.b", "r", 2);
 
         assertThat(router.publish(message("a.b", null))).isTrue();
 
@@ -313,8 +314,8 @@ class LinkForwardingTest {
         Router exporter = accounts.named("SHOP").router();
         RecordingLink hub = link(Hop.HUB).subscribe(">").subscribe("shop.>");
         RecordingLink route = link(Hop.ROUTE).subscribe(">");
-        Import stream =
-                new Import(Import.Kind.STREAM, "SHOP", SubjectMapping.of("orders.*", "shop.*"), Import.Responses.DEFAULT);
+        Import stream = new Import(
+                Import.Kind.STREAM, "SHOP", SubjectMapping.of("orders.*", "shop.*"), Import.Responses.DEFAULT);
         accounts.change(Account.GLOBAL, new AccountRules(AccountRules.Limits.NONE, List.of(stream)));
 
         exporter.publish(message("orders.1", null));

@@ -179,7 +179,9 @@ final class SimulatedNetwork {
         private AccountLink other;
 
         LinkEnd(Server here, Hop kind, Server there) {
-            link = here.accounts.global().attach(kind, kind == Hop.LEAF ? there.cluster.name : "", Login.ANONYMOUS, this);
+            link = here.accounts
+                    .global()
+                    .attach(kind, kind == Hop.LEAF ? there.cluster.name : "", Login.ANONYMOUS, this);
             if (kind == Hop.ROUTE && here.cluster.hub == null) {
                 link.onInterest(ReplyPrefix.patternOfServer(there.cluster.name, there.name), null, 1);
             }

@@ -179,7 +179,7 @@ final class SimulatedCluster implements AckSources {
 
         @Override
         public void forward(MessagePage page) {
-            page.forEach(message -> forward(message, List.of()));
+            page.forEach(message -> forward(message, List.of(), Origin.LOCAL));
         }
     }
 

@@ -43,10 +43,12 @@ public final class AnnouncedInterest {
 
     /** Learns the interest in one account. */
     public InterestListener in(String account) {
-        return (pattern, queueGroup, login, origin, count) -> onInterest(account, pattern, queueGroup, login, origin, count);
+        return (pattern, queueGroup, login, origin, count) ->
+                onInterest(account, pattern, queueGroup, login, origin, count);
     }
 
-    private void onInterest(String account, Subject pattern, @Nullable Subject queueGroup, Login login, Origin origin, int count) {
+    private void onInterest(
+            String account, Subject pattern, @Nullable Subject queueGroup, Login login, Origin origin, int count) {
         Interest.Builder interest = Interest.newBuilder()
                 .setPattern(bytes(pattern))
                 .setUser(login.user())

@@ -191,7 +191,7 @@ class PrefetchBuffersTest {
 
         @Override
         public void forward(MessagePage page) {
-            page.forEach(message -> forward(message, List.of()));
+            page.forEach(message -> forward(message, List.of(), Origin.LOCAL));
         }
     }
 
