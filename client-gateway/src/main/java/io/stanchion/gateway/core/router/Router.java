@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.core.forwarding.ServiceMode;
@@ -282,7 +283,7 @@ public final class Router implements MessageBus {
     }
 
     /**
-     * Whether a publisher may send another page to the destination, see {@link Subscriber#isWritable} and {@link Peer.Path#isWritable}.
+     * Whether a publisher may send another page to the destination, see {@link Subscriber#isWritable} and {@link NextHop.Path#isWritable}.
      *
      * @param destination a result of {@link #destination}
      */
@@ -291,7 +292,7 @@ public final class Router implements MessageBus {
         if (destination instanceof LocalInterest local) {
             return local.subscriber().isWritable();
         }
-        return !(destination instanceof Peer.Path path) || path.isWritable();
+        return !(destination instanceof NextHop.Path path) || path.isWritable();
     }
 
     @Override

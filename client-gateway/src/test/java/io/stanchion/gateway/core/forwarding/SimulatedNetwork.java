@@ -239,7 +239,7 @@ final class SimulatedNetwork {
         return new Origin(origin.kind(), origin.link(), origin.spokeCluster(), true);
     }
 
-    private static final class MeshPeer implements Peer, Peer.Path {
+    private static final class MeshPeer implements Peer, NextHop.Path {
         private final Server server;
         private final Queue<Runnable> wire;
 

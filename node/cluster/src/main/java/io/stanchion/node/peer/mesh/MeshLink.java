@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Peer;
@@ -110,7 +111,7 @@ public final class MeshLink implements AutoCloseable {
     }
 
     /** The present connection; null while the peer is disconnected. */
-    Peer.@Nullable Path path() {
+    NextHop.@Nullable Path path() {
         return queue;
     }
 

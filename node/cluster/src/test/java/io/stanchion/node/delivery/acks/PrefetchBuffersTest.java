@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
@@ -173,7 +174,7 @@ class PrefetchBuffersTest {
         assertThat(received).isEmpty();
     }
 
-    private final class OtherNode implements Peer, Peer.Path {
+    private final class OtherNode implements Peer, NextHop.Path {
         @Override
         public String nodeId() {
             return "b";
