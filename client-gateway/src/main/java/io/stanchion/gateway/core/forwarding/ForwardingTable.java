@@ -8,9 +8,7 @@ import static io.stanchion.gateway.core.forwarding.Hop.ROUTE;
 import static io.stanchion.gateway.core.forwarding.Hop.SUPER_CLUSTER;
 
 import io.stanchion.gateway.core.Scope;
-import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -21,23 +19,23 @@ import java.util.Set;
  * these links. A leaf node has a link to only one node, so every other hop leads to it.
  */
 public final class ForwardingTable {
-    /** By the ordinal of the incoming hop. */
-    private static final List<Set<Hop>> ROWS =
-            Arrays.stream(Hop.values()).map(ForwardingTable::row).toList();
+    private static final Set<Hop> EVERYWHERE = EnumSet.of(LOCAL, MESH, ROUTE, LEAF, HUB, SUPER_CLUSTER);
+    private static final Set<Hop> CLUSTER_AND_LEAVES = EnumSet.of(LOCAL, MESH, ROUTE, LEAF);
+    private static final Set<Hop> NODE_AND_LEAVES = EnumSet.of(LOCAL, LEAF);
 
     private ForwardingTable() {}
 
     private static Set<Hop> row(Hop from) {
         return switch (from) {
-            case LOCAL, LEAF -> EnumSet.of(LOCAL, MESH, ROUTE, LEAF, HUB, SUPER_CLUSTER);
-            case SUPER_CLUSTER -> EnumSet.of(LOCAL, MESH, ROUTE, LEAF);
-            case MESH, ROUTE, HUB -> EnumSet.of(LOCAL, LEAF);
+            case LOCAL, LEAF -> EVERYWHERE;
+            case SUPER_CLUSTER -> CLUSTER_AND_LEAVES;
+            case MESH, ROUTE, HUB -> NODE_AND_LEAVES;
         };
     }
 
     /** Whether a message from one origin may go to a subscription of another. It never returns to its link or its spoke cluster. */
     public static boolean allows(Origin message, Origin subscription) {
-        return ROWS.get(message.hop().ordinal()).contains(subscription.hop())
+        return row(message.hop()).contains(subscription.hop())
                 && !isSameLink(message, subscription)
                 && !isSameSpokeCluster(message, subscription);
     }
