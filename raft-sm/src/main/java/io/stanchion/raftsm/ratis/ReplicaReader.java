@@ -59,6 +59,11 @@ public final class ReplicaReader implements ReplicaView {
     }
 
     @Override
+    public long originNanos() {
+        return query(0L, StateQueries::originNanos);
+    }
+
+    @Override
     public ReplicatedSettings settings() {
         return query(ReplicatedSettings.NONE, StateQueries::settings);
     }

@@ -46,6 +46,11 @@ final class PopulatedReplica implements ReplicaView {
     }
 
     @Override
+    public long originNanos() {
+        return 1;
+    }
+
+    @Override
     public ReplicatedSettings settings() {
         TreeMap<ChannelPattern, ChannelLimits> special = new TreeMap<>();
         special.put(ChannelPattern.of("bar"), new ChannelLimits(1, 2, 3, 4, 5));

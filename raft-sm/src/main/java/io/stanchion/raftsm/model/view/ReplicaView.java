@@ -18,6 +18,9 @@ public interface ReplicaView {
     /** Does not wait for apply. */
     ImportPhase importPhase();
 
+    /** The time of the first log entry in Unix nanoseconds, which is the same on all replicas; 0 until that entry is applied. */
+    long originNanos();
+
     /** The settings in force. They come from the leader, and may differ from this node's configuration. */
     ReplicatedSettings settings();
 

@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Peer;
+import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.peer.PeerStatus;
@@ -55,6 +56,7 @@ public final class MeshLink implements AutoCloseable {
     private final String nodeId;
     private final ManagedChannel channel;
     private final AnnouncedInterest interest;
+    private final NodeFacts facts;
     private final long queuedBytesMax;
     private final Consumer<Interest> announcer = this::announce;
     private final EventLoop loop;
@@ -82,11 +84,13 @@ public final class MeshLink implements AutoCloseable {
             ManagedChannel channel,
             EventLoop loop,
             AnnouncedInterest interest,
+            NodeFacts facts,
             long queuedBytesMax) {
         this.self = self;
         this.nodeId = nodeId;
         this.channel = channel;
         this.interest = interest;
+        this.facts = facts;
         this.queuedBytesMax = queuedBytesMax;
         this.loop = loop;
         interest.addLink(announcer);
@@ -250,6 +254,7 @@ public final class MeshLink implements AutoCloseable {
         answered.send(MeshFrame.newBuilder()
                 .setClientUrls(self.get().clientUrlsProto())
                 .build());
+        answered.send(FactFrames.of(facts));
         InterestFrame.Builder all = InterestFrame.newBuilder();
         for (Interest present : interest.all()) {
             all.addInterest(present);

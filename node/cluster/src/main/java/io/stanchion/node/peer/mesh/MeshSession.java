@@ -119,6 +119,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
             case KEEP_ALIVE ->
                 mesh.clocks().heard(from.nodeId(), frame.getKeepAlive().getWallNanos());
             case CLIENT_URLS -> mesh.onClientUrls(this, from, LocalIdentity.addresses(frame.getClientUrls()));
+            case FACTS -> mesh.onFacts(this, from, frame.getFacts());
             case STATS -> mesh.onStats(this, from, NodeStats.of(frame.getStats()));
             default -> {
                 // a frame of a later version

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.NodeStats;
@@ -14,6 +15,7 @@ import io.stanchion.node.peer.PeerChannels;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.peer.FactsFrame;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
@@ -51,6 +53,7 @@ public final class PeerMesh implements AutoCloseable {
     private final Accounts accounts;
     private final Events events;
     private final AnnouncedInterest interest = new AnnouncedInterest();
+    private final NodeFacts facts = new NodeFacts();
     private final PeerChannels channels;
     private final long queuedBytesMax;
     private final Map<String, LinkedPeer> links = new ConcurrentSkipListMap<>();
@@ -106,6 +109,7 @@ public final class PeerMesh implements AutoCloseable {
         this.events = events;
         this.channels = channels;
         this.queuedBytesMax = queuedBytesMax;
+        facts.onOwnChange(this::announceFacts);
         listening.add(accounts.listen(account -> listening.add(account.router().listen(interest.in(account.name())))));
     }
 
@@ -125,7 +129,7 @@ public final class PeerMesh implements AutoCloseable {
             ManagedChannel channel = channels.to(nodeId);
             EventLoop loop = channels.loopTo(nodeId);
             if (channel != null && loop != null && !links.containsKey(nodeId)) {
-                MeshLink link = new MeshLink(() -> self, nodeId, channel, loop, interest, queuedBytesMax);
+                MeshLink link = new MeshLink(() -> self, nodeId, channel, loop, interest, facts, queuedBytesMax);
                 links.put(nodeId, new LinkedPeer(address, channel, link));
                 link.start();
             }
@@ -145,6 +149,7 @@ public final class PeerMesh implements AutoCloseable {
     }
 
     private void forgetInterest(MeshLink link) {
+        facts.setPeer(link.nodeId(), Map.of());
         accounts.all().forEach(account -> account.router().onPeerGone(new PeerInAccount(link, account.name())));
     }
 
@@ -286,6 +291,13 @@ public final class PeerMesh implements AutoCloseable {
         publishUrls();
     }
 
+    void onFacts(MeshSession session, MeshLink link, FactsFrame frame) {
+        change(session, link, caller -> {
+            facts.setPeer(link.nodeId(), FactFrames.valuesOf(frame));
+            return caller;
+        });
+    }
+
     void onAcks(MeshSession session, MeshLink link, MeshFrame frame) {
         if (isCurrent(session, link)) {
             events.onAcks(link.nodeId(), frame);
@@ -353,6 +365,20 @@ public final class PeerMesh implements AutoCloseable {
         try {
             self = self.withClients(clients);
             send(MeshFrame.newBuilder().setClientUrls(self.clientUrlsProto()).build());
+        } finally {
+            announcing.unlock();
+        }
+    }
+
+    /** What this node and its peers tell each other for their links to other servers. */
+    public NodeFacts facts() {
+        return facts;
+    }
+
+    private void announceFacts() {
+        announcing.lock();
+        try {
+            send(FactFrames.of(facts));
         } finally {
             announcing.unlock();
         }
