@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link.supercluster;
 
 import static io.stanchion.gateway.link.supercluster.TestNode.named;
-import static io.stanchion.gateway.link.supercluster.Traffic.echo;
-import static io.stanchion.gateway.link.supercluster.Traffic.publish;
-import static io.stanchion.gateway.link.supercluster.Traffic.request;
-import static io.stanchion.gateway.link.supercluster.Traffic.sync;
-import static io.stanchion.gateway.link.supercluster.Traffic.take;
+import static io.stanchion.gateway.link.Traffic.echo;
+import static io.stanchion.gateway.link.Traffic.publish;
+import static io.stanchion.gateway.link.Traffic.request;
+import static io.stanchion.gateway.link.Traffic.sync;
+import static io.stanchion.gateway.link.Traffic.take;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,6 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.stanchion.gateway.link.Resources;
+import io.stanchion.gateway.link.Traffic;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
@@ -84,7 +86,7 @@ class ReferenceSuperClusterTest {
     @Test
     void shouldExchangeMessagesWithTheLatestServer() throws Exception {
         ReferenceServer far = start(Version.LATEST, "far-1", ACCOUNTS + gateway("far", farPort, ""));
-        TestNode near = resources.start(named("near").dialling("far", farPort));
+        TestNode near = named("near").dialling("far", farPort).start(resources);
 
         for (Pair way : connect(near, far, "A").bothWays()) {
             Traffic.assertOneCopyForEachSubscription(way.near, way.far);
@@ -96,7 +98,7 @@ class ReferenceSuperClusterTest {
     @EnumSource(Version.class)
     void shouldCarryMessagesQueuesAndRequestsBothWaysIfOnlyTheOtherSideKnowsThisOne(Version version) throws Exception {
         String login = "authorization { user: u, password: secret }\n";
-        TestNode near = resources.start(named("near").withLogin("u", "secret"));
+        TestNode near = named("near").withLogin("u", "secret").start(resources);
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, login + dialling(near)));
 
         for (Pair way : connect(near, far, "A").bothWays()) {
@@ -114,7 +116,7 @@ class ReferenceSuperClusterTest {
     @EnumSource(Version.class)
     void shouldForgetInterestWithTheLinkAndRestoreItAfterAReconnect(Version version) throws Exception {
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, ""));
-        TestNode near = resources.start(named("near").dialling("far", farPort));
+        TestNode near = named("near").dialling("far", farPort).start(resources);
         Pair before = connect(near, far, "A");
         echo(before.far, "far.service");
         echo(before.near, "near.service");
@@ -144,7 +146,7 @@ class ReferenceSuperClusterTest {
                   B { users: [{ user: B, password: p }], exports: [{ service: price }] }
                 }
                 """);
-        TestNode near = resources.start(named("near").dialling("far", farPort));
+        TestNode near = named("near").dialling("far", farPort).start(resources);
         imports(near, "B", "price", Import.Responses.DEFAULT);
         List<Pair> importers = connect(near, far, "A").bothWays();
         List<Pair> exporters = connect(near, far, "B").bothWays();
@@ -184,7 +186,7 @@ class ReferenceSuperClusterTest {
     @EnumSource(Version.class)
     void shouldCarryAnAccountThatAppearsAfterTheHandshake(Version version) throws Exception {
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, ""));
-        TestNode near = resources.start(named("near").dialling("far", farPort));
+        TestNode near = named("near").dialling("far", farPort).start(resources);
         connect(near, far, "A");
         assertThat(near.server.accounts().contains("LATE")).isFalse();
 
@@ -208,7 +210,7 @@ class ReferenceSuperClusterTest {
         ReferenceServer third = start(version, "third-1", ACCOUNTS + gateway("third", thirdPort, seed));
         sync(resources.connect(far.port(), "A"), resources.connect(third.port(), "A"));
 
-        TestNode near = resources.start(named("near").dialling("far", farPort));
+        TestNode near = named("near").dialling("far", farPort).start(resources);
         connect(near, third, "A");
 
         ReferenceServer fourth =
@@ -222,7 +224,7 @@ class ReferenceSuperClusterTest {
     @EnumSource(Version.class)
     void shouldRejectAnUnknownClusterAndPassNothingFromOneClusterToAnother(Version version) throws Exception {
         int thirdPort = LoopbackPorts.free(1);
-        TestNode near = resources.start(named("near").rejectingUnknown().dialling("far", farPort));
+        TestNode near = named("near").rejectingUnknown().dialling("far", farPort).start(resources);
         String onlyNear = "reject_unknown_cluster: true\n" + dialling(near);
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, onlyNear));
         ReferenceServer third = start(version, "third-1", ACCOUNTS + gateway("third", thirdPort, onlyNear));
@@ -252,7 +254,7 @@ class ReferenceSuperClusterTest {
         String tls = "advertise: localhost, tls { cert_file: '%s', key_file: '%s', ca_file: '%s', timeout: 60 }\n"
                 .formatted(keys.certificateFile(), keys.keyFile(), keys.certificateFile());
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, tls));
-        TestNode near = resources.start(named("near").withTls(tls(untrusted, keys)).dialling("far", "localhost:" + farPort));
+        TestNode near = named("near").withTls(tls(untrusted, keys)).dialling("far", "localhost:" + farPort).start(resources);
         far.awaitLog("TLS gateway handshake error");
         assertThat(near.links()).isEmpty();
 
@@ -261,7 +263,7 @@ class ReferenceSuperClusterTest {
         connect(near, far, "A");
         assertThat(near.links()).hasSize(2).allMatch(link -> link.tlsVersion().equals("1.3"));
 
-        TestNode suspicious = resources.start(named("suspicious").withTls(tls(keys, untrusted)));
+        TestNode suspicious = named("suspicious").withTls(tls(keys, untrusted)).start(resources);
         near.reload(near.settings().dialling("suspicious", "localhost:" + suspicious.port()));
         await().until(() -> suspicious.failedHandshakes() > 0);
         assertThat(suspicious.links()).isEmpty();
@@ -296,7 +298,7 @@ class ReferenceSuperClusterTest {
         streams.addOrUpdateConsumer("ORDERS", ConsumerConfiguration.builder().durable("pull").build());
         streams.addOrUpdateConsumer(
                 "ORDERS", ConsumerConfiguration.builder().durable("push").deliverSubject("pushed").build());
-        TestNode near = resources.start(named("near").dialling("far", farPort));
+        TestNode near = named("near").dialling("far", farPort).start(resources);
         Connection client = connect(near, far, "A").near;
 
         await().until(() -> !request(client, "orders.eu", "apples").isStatusMessage());

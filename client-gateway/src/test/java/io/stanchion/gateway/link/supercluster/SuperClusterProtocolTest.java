@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.stanchion.gateway.link.Resources;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
@@ -44,7 +45,7 @@ class SuperClusterProtocolTest {
 
     @Test
     void shouldOpenEachAccountBeforeItAnnouncesInterestInIt() throws Exception {
-        TestNode node = resources.start(named("near"));
+        TestNode node = named("near").start(resources);
         Connection early = resources.connect(node.clientPort(), "A");
         early.subscribe("work", "q");
         early.subscribe("work", "q");
@@ -67,7 +68,7 @@ class SuperClusterProtocolTest {
     @Test
     void shouldKeepInterestInAnAccountThatAppearsLater() throws Exception {
         ServerSocket port = listen();
-        TestNode node = resources.start(named("near").dialling("far", port.getLocalPort()));
+        TestNode node = named("near").dialling("far", port.getLocalPort()).start(resources);
         ScriptedServer far = accept(port, info("far"), "A+ LATE", "RS+ LATE news");
         far.sync();
 
@@ -79,7 +80,7 @@ class SuperClusterProtocolTest {
     @Test
     void shouldRouteRepliesWithoutInterestInBothDirections() throws Exception {
         ServerSocket port = listen();
-        TestNode node = resources.start(named("near").dialling("far", port.getLocalPort()));
+        TestNode node = named("near").dialling("far", port.getLocalPort()).start(resources);
         ScriptedServer outbound = accept(port, info("far"), "RS+ A there");
         ScriptedServer inbound = dial(node, CONNECT, info("far"));
         outbound.sync();
@@ -107,8 +108,8 @@ class SuperClusterProtocolTest {
             CONNECT {'gateway':'other','user':'u','pass':'secret'} | Connection to gateway "near" rejected
             """)
     void shouldRefuseALogin(String line, String error) throws Exception {
-        TestNode node = resources.start(
-                named("near").withLogin("u", "secret").rejectingUnknown().dialling("far", listen().getLocalPort()));
+        TestNode node = 
+                named("near").withLogin("u", "secret").rejectingUnknown().dialling("far", listen().getLocalPort()).start(resources);
 
         assertThat(dial(node, line).lastLine()).isEqualTo("-ERR '" + error + "'");
     }
@@ -120,7 +121,7 @@ class SuperClusterProtocolTest {
             'gateway':'far','gateway_iom':true,'server_name':'near-1' | Duplicate Server Name
             """)
     void shouldRefuseAnInboundServer(String fields, String error) throws Exception {
-        TestNode node = resources.start(named("near"));
+        TestNode node = named("near").start(resources);
 
         assertThat(dial(node, CONNECT, "INFO {" + fields + "}").lastLine()).isEqualTo("-ERR '" + error + "'");
     }
@@ -133,7 +134,7 @@ class SuperClusterProtocolTest {
             """)
     void shouldSendNoLoginToTheWrongServer(String fields, String error) throws Exception {
         ServerSocket port = listen();
-        resources.start(named("near").withLogin("u", "secret").dialling("far", port.getLocalPort()));
+        named("near").withLogin("u", "secret").dialling("far", port.getLocalPort()).start(resources);
         ScriptedServer far = accept(port, "INFO {" + fields + "}");
 
         assertThat(far.read()).isEqualTo("-ERR '" + error.replace('"', '\'') + "'");
@@ -143,7 +144,7 @@ class SuperClusterProtocolTest {
     @Test
     void shouldEndALinkThatIsUsedInTheWrongDirection() throws Exception {
         ServerSocket port = listen();
-        TestNode node = resources.start(named("near").dialling("far", port.getLocalPort()));
+        TestNode node = named("near").dialling("far", port.getLocalPort()).start(resources);
 
         assertThat(accept(port, info("far"), "RMSG A news 0", "").lastLine()).isEqualTo("-ERR 'Protocol Violation'");
         assertThat(dial(node, CONNECT, info("far"), "RS+ A news").lastLine()).isEqualTo("-ERR 'Protocol Violation'");
@@ -153,10 +154,10 @@ class SuperClusterProtocolTest {
     void shouldSendTheLoginOfTheUrlOrElseItsOwn() throws Exception {
         ServerSocket first = listen();
         ServerSocket second = listen();
-        resources.start(named("near")
+        named("near")
                 .withLogin("own", "secret")
                 .dialling("far", "nats://given:other@127.0.0.1:" + first.getLocalPort())
-                .dialling("third", second.getLocalPort()));
+                .dialling("third", second.getLocalPort()).start(resources);
 
         assertThat(accept(first, info("far")).read()).contains("'user':'given'", "'pass':'other'", "'gateway':'near'");
         assertThat(accept(second, info("third")).read()).contains("'user':'own'", "'pass':'secret'");
@@ -165,7 +166,7 @@ class SuperClusterProtocolTest {
     @Test
     void shouldCheckAHashedPasswordAndNeverSendIt() throws Exception {
         ServerSocket port = listen();
-        TestNode node = resources.start(named("near").withLogin("u", Password.hash("secret".toCharArray(), 4)));
+        TestNode node = named("near").withLogin("u", Password.hash("secret".toCharArray(), 4)).start(resources);
 
         dial(node, "CONNECT {'gateway':'far','user':'u','pass':'secret'}", info("far", port.getLocalPort()));
 
@@ -176,7 +177,7 @@ class SuperClusterProtocolTest {
     void shouldDialAGossipedClusterAndTellTheOtherNodesWhileTheLinkIsOpen() throws Exception {
         ServerSocket farPort = listen();
         ServerSocket thirdPort = listen();
-        TestNode node = resources.start(named("near").dialling("far", farPort.getLocalPort()));
+        TestNode node = named("near").dialling("far", farPort.getLocalPort()).start(resources);
         ScriptedServer inbound = dial(node, CONNECT, info("far"));
 
         accept(farPort, info("far"), gossip("near", node.port()), gossip("third", thirdPort.getLocalPort()));
@@ -193,7 +194,7 @@ class SuperClusterProtocolTest {
     @Test
     void shouldDialAClusterThatAnotherNodeKnows() throws Exception {
         ServerSocket port = listen();
-        TestNode node = resources.start(named("near"));
+        TestNode node = named("near").start(resources);
 
         node.facts.setPeer("b", Map.of(Topic.REMOTE_CLUSTER, List.of("far 127.0.0.1:" + port.getLocalPort())));
 
@@ -204,7 +205,7 @@ class SuperClusterProtocolTest {
     void shouldDialAnotherServerOfTheClusterWhenTheFirstIsGone() throws Exception {
         ServerSocket first = listen();
         ServerSocket second = listen();
-        resources.start(named("near").dialling("far", "nats://u:secret@127.0.0.1:" + first.getLocalPort()));
+        named("near").dialling("far", "nats://u:secret@127.0.0.1:" + first.getLocalPort()).start(resources);
         ScriptedServer far = accept(first, info("far"), info("far", second.getLocalPort()));
         far.sync();
 
@@ -218,7 +219,7 @@ class SuperClusterProtocolTest {
     void shouldLimitTheClustersThatOthersMakeItDial() throws Exception {
         ServerSocket farPort = listen();
         ServerSocket silent = resources.add(new ServerSocket(0, 2 * RemoteClusters.DISCOVERED_MAX, farPort.getInetAddress()));
-        TestNode node = resources.start(named("near").dialling("far", farPort.getLocalPort()));
+        TestNode node = named("near").dialling("far", farPort.getLocalPort()).start(resources);
         ScriptedServer far = accept(farPort, info("far"));
         for (int i = 0; i < RemoteClusters.DISCOVERED_MAX; i++) {
             far.say(gossip("cluster-" + i, silent.getLocalPort()));
@@ -230,7 +231,7 @@ class SuperClusterProtocolTest {
 
     @Test
     void shouldTellTheAddressesOfTheNodesThatAcceptLinks() throws Exception {
-        TestNode node = resources.start(named("near"));
+        TestNode node = named("near").start(resources);
         ScriptedServer far = dial(node, CONNECT, info("far"));
         far.sync();
 
@@ -244,7 +245,7 @@ class SuperClusterProtocolTest {
     @Test
     void shouldKeepOnlyTheLinksThatAReloadStillAllows() throws Exception {
         ServerSocket port = listen();
-        TestNode node = resources.start(named("near"));
+        TestNode node = named("near").start(resources);
         ScriptedServer far = dial(node, CONNECT, info("far"));
         ScriptedServer unknown = dial(node, "CONNECT {'gateway':'unknown'}", info("unknown"));
         far.sync();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.stanchion.gateway.link.Resources;
+import io.stanchion.gateway.link.Traffic;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,8 +18,8 @@ class SuperClusterTest {
 
     @Test
     void shouldCarryMessagesQueuesAndRequests() throws Exception {
-        TestNode west = resources.start(named("west").withLogin("u", "secret"));
-        TestNode east = resources.start(named("east").withLogin("u", "secret").dialling("west", west.port()));
+        TestNode west = named("west").withLogin("u", "secret").start(resources);
+        TestNode east = named("east").withLogin("u", "secret").dialling("west", west.port()).start(resources);
         Connection from = resources.connect(west.clientPort(), "A");
         Connection to = resources.connect(east.clientPort(), "A");
         Traffic.sync(to, from);
@@ -30,9 +32,9 @@ class SuperClusterTest {
 
     @Test
     void shouldLinkAllClustersThatKnowOneSeed() throws Exception {
-        TestNode seed = resources.start(named("seed"));
-        TestNode east = resources.start(named("east").dialling("seed", seed.port()));
-        TestNode west = resources.start(named("west").dialling("seed", seed.port()));
+        TestNode seed = named("seed").start(resources);
+        TestNode east = named("east").dialling("seed", seed.port()).start(resources);
+        TestNode west = named("west").dialling("seed", seed.port()).start(resources);
 
         await().untilAsserted(() -> assertThat(List.of(seed.outbound(), east.outbound(), west.outbound()))
                 .containsExactly(List.of("east", "west"), List.of("seed", "west"), List.of("east", "seed")));

@@ -7,6 +7,7 @@ import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkTimeouts;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.GatewayConfig;
@@ -66,6 +67,10 @@ final class TestNode implements AutoCloseable {
             return this;
         }
 
+        TestNode start(Resources resources) throws IOException {
+            return resources.add(new TestNode(this));
+        }
+
         SuperClusterConfig toConfig() {
             LinkTimeouts timeouts = new LinkTimeouts(TIMEOUT_MILLIS, 0, 0, 0);
             String advertise = tls.isOn() ? "localhost" : "";
@@ -74,7 +79,7 @@ final class TestNode implements AutoCloseable {
         }
     }
 
-    TestNode(Settings settings) throws IOException {
+    private TestNode(Settings settings) throws IOException {
         List<User> users = Stream.of("A", "B", "LATE")
                 .map(name -> User.withPassword(name, Password.of("p")).in(name))
                 .toList();

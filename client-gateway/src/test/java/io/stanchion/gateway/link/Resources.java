@@ -1,4 +1,4 @@
-package io.stanchion.gateway.link.supercluster;
+package io.stanchion.gateway.link;
 
 import io.nats.client.Connection;
 import java.io.IOException;
@@ -8,20 +8,16 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Closes the servers and clients of a test, the latest first. */
-final class Resources implements AfterEachCallback {
+public final class Resources implements AfterEachCallback {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-    <T extends AutoCloseable> T add(T resource) {
+    public <T extends AutoCloseable> T add(T resource) {
         open.push(resource);
         return resource;
     }
 
-    TestNode start(TestNode.Settings settings) throws IOException {
-        return add(new TestNode(settings));
-    }
-
     /** A client in the account of that name. */
-    Connection connect(int port, String account) throws IOException, InterruptedException {
+    public Connection connect(int port, String account) throws IOException, InterruptedException {
         return add(Traffic.connect("nats://" + account + ":p@127.0.0.1:" + port));
     }
 

@@ -1,4 +1,4 @@
-package io.stanchion.gateway.link.supercluster;
+package io.stanchion.gateway.link;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -20,15 +20,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What clients in two clusters must observe, whichever servers they use. */
-final class Traffic {
+/** What clients at both ends of a link must observe, whichever servers they use. */
+public final class Traffic {
     private static final Duration POLL = Duration.ofMillis(10);
     private static final int MESSAGES = 50;
     private static final int REQUESTS_IN_FLIGHT = 20;
 
     private Traffic() {}
 
-    static Connection connect(String url) throws IOException, InterruptedException {
+    public static Connection connect(String url) throws IOException, InterruptedException {
         return Nats.connect(new Options.Builder()
                 .server(url)
                 .ignoreDiscoveredServers()
@@ -42,7 +42,7 @@ final class Traffic {
      * Returns when the publisher's server knows all earlier changes of the subscriber's interest, and the subscriber has all earlier messages.
      * It takes two markers, because a new link announces the existing interest in any order.
      */
-    static void sync(Connection publisher, Connection subscriber) {
+    public static void sync(Connection publisher, Connection subscriber) {
         for (int i = 0; i < 2; i++) {
             Subscription marker = subscriber.subscribe(subscriber.createInbox());
             await().pollDelay(Duration.ZERO).until(() -> {
@@ -54,7 +54,7 @@ final class Traffic {
     }
 
     /** The payloads that have arrived, as text. */
-    static List<String> take(Subscription subscription) throws InterruptedException {
+    public static List<String> take(Subscription subscription) throws InterruptedException {
         List<String> texts = new ArrayList<>();
         while (subscription.getPendingMessageCount() > 0) {
             texts.add(new String(subscription.nextMessage(TIMEOUT).getData(), UTF_8));
@@ -63,7 +63,7 @@ final class Traffic {
     }
 
     /** Publishes numbers, and returns them when they have reached the server of the receiver. */
-    static List<String> publish(Connection publisher, String subject, Connection receiver) {
+    public static List<String> publish(Connection publisher, String subject, Connection receiver) {
         List<String> texts = IntStream.range(0, MESSAGES).mapToObj(Integer::toString).toList();
         texts.forEach(text -> publisher.publish(subject, text.getBytes(UTF_8)));
         sync(publisher, publisher);
@@ -71,14 +71,14 @@ final class Traffic {
         return texts;
     }
 
-    static Dispatcher echo(Connection responder, String subject) {
+    public static Dispatcher echo(Connection responder, String subject) {
         return responder
                 .createDispatcher(request -> responder.publish(request.getReplyTo(), request.getData()))
                 .subscribe(subject);
     }
 
     /** The first response, which may be the status "no responders". */
-    static Message request(Connection requester, String subject, String text) throws InterruptedException {
+    public static Message request(Connection requester, String subject, String text) throws InterruptedException {
         Subscription inbox = requester.subscribe(requester.createInbox());
         requester.publish(subject, inbox.getSubject(), text.getBytes(UTF_8));
         Message response = inbox.nextMessage(TIMEOUT);
@@ -86,7 +86,7 @@ final class Traffic {
         return response;
     }
 
-    static boolean hasNoResponders(Connection requester, String subject) throws InterruptedException {
+    public static boolean hasNoResponders(Connection requester, String subject) throws InterruptedException {
         Subscription inbox = requester.subscribe(requester.createInbox());
         requester.publish(subject, inbox.getSubject(), null);
         Message response = inbox.nextMessage(Duration.ofMillis(200));
@@ -94,7 +94,7 @@ final class Traffic {
         return response != null && response.isStatusMessage();
     }
 
-    static void assertOneCopyForEachSubscription(Connection from, Connection to) throws InterruptedException {
+    public static void assertOneCopyForEachSubscription(Connection from, Connection to) throws InterruptedException {
         List<Subscription> overlapping =
                 Stream.of("news.eu", "news.*", "news.>").map(to::subscribe).toList();
         sync(from, to);
@@ -115,7 +115,7 @@ final class Traffic {
         }
     }
 
-    static void assertInterestEndsWithTheLastSubscriber(Connection from, Connection to) throws InterruptedException {
+    public static void assertInterestEndsWithTheLastSubscriber(Connection from, Connection to) throws InterruptedException {
         Dispatcher first = echo(to, "service");
         Dispatcher second = echo(to, "service");
         to.closeDispatcher(first);
@@ -129,7 +129,7 @@ final class Traffic {
     }
 
     /** One group has members on both sides, and one on the far side only. A plain subscriber draws each message across the link. */
-    static void assertQueuesPreferTheNearCluster(Connection from, Connection to) throws InterruptedException {
+    public static void assertQueuesPreferTheNearCluster(Connection from, Connection to) throws InterruptedException {
         Subscription near = from.subscribe("work", "both");
         Subscription far = to.subscribe("work", "both");
         List<Subscription> farOnly = List.of(to.subscribe("work", "far"), to.subscribe("work", "far"));
@@ -152,7 +152,7 @@ final class Traffic {
         Stream.concat(Stream.of(back, far, plain), farOnly.stream()).forEach(Subscription::unsubscribe);
     }
 
-    static void assertRequestsWithFreshInboxesAreAnswered(Connection from, Connection to, int count)
+    public static void assertRequestsWithFreshInboxesAreAnswered(Connection from, Connection to, int count)
             throws InterruptedException {
         Dispatcher responder = echo(to, "service");
         sync(from, to);
