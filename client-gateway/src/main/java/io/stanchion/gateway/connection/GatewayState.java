@@ -1,5 +1,6 @@
 package io.stanchion.gateway.connection;
 
+import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.order.DrainingPublishers;
@@ -51,8 +52,8 @@ public final class GatewayState {
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
 
-    /** The connections whose socket is open. A closed connection may still be flushing its output. */
-    private final Set<Connection> sockets = ConcurrentHashMap.newKeySet();
+    /** The connections and links whose socket is open. A closed connection may still be flushing its output. */
+    private final Set<BufferHolder> sockets = ConcurrentHashMap.newKeySet();
 
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
     private volatile ClientMemory allowance = ClientMemory.forRequestsDuringSaturation();
@@ -138,7 +139,12 @@ public final class GatewayState {
         MemoryGuard.ofQueuedDeliveries(sockets, loopContexts.values()).run();
     }
 
-    Collection<Connection> sockets() {
+    /** Puts a socket under the {@link MemoryGuard}, until {@link #onSocketClosed}. */
+    public void onSocketOpened(BufferHolder socket) {
+        sockets.add(socket);
+    }
+
+    Collection<BufferHolder> sockets() {
         return sockets;
     }
 
@@ -147,7 +153,7 @@ public final class GatewayState {
         return slots;
     }
 
-    ClientMemory clientMemory() {
+    public ClientMemory clientMemory() {
         return clientMemory;
     }
 
@@ -165,11 +171,11 @@ public final class GatewayState {
         return clientErrors;
     }
 
-    FailedLoginLog failedLogins() {
+    public FailedLoginLog failedLogins() {
         return failedLogins;
     }
 
-    AuthExecutor authExecutor() {
+    public AuthExecutor authExecutor() {
         return authExecutor;
     }
 
@@ -212,11 +218,11 @@ public final class GatewayState {
         return bounds.tracedBytesMax;
     }
 
-    long nanoTime() {
+    public long nanoTime() {
         return nanoTime.getAsLong();
     }
 
-    boolean isSaturated() {
+    public boolean isSaturated() {
         return saturated.getAsBoolean();
     }
 
@@ -229,12 +235,12 @@ public final class GatewayState {
         return interestComplete.getAsBoolean();
     }
 
-    long newId() {
+    public long newId() {
         return lastId.incrementAndGet();
     }
 
     /** Called on the event loop itself. */
-    EventLoopContext loopContextOf(EventLoop loop) {
+    public EventLoopContext loopContextOf(EventLoop loop) {
         return loopContexts.computeIfAbsent(loop, l -> new EventLoopContext(l, this));
     }
 
@@ -244,7 +250,7 @@ public final class GatewayState {
      * @param acquired the slot that the client already has; null if it has none
      */
     ConnectionSlots.@Nullable Slot tryRegister(Connection connection, ConnectionSlots.@Nullable Slot acquired) {
-        sockets.add(connection);
+        onSocketOpened(connection);
         ConnectionSlots.Slot slot = acquired == null
                 ? slots.tryAcquire(connection.network(), connection.port(), connection::evict)
                 : acquired.withEvictionHandler(connection::evict);
@@ -254,8 +260,8 @@ public final class GatewayState {
         return slot;
     }
 
-    void onSocketClosed(Connection connection) {
-        sockets.remove(connection);
+    public void onSocketClosed(BufferHolder socket) {
+        sockets.remove(socket);
     }
 
     void onClosed(Connection connection, ConnectionStatus status) {

@@ -22,7 +22,17 @@ public enum CloseReason {
     SLOW_CONSUMER_NODE_MEMORY("Slow Consumer (Node Memory)"),
     WRITE_ERROR("Write Error"),
     SERVER_SHUTDOWN("Server Shutdown"),
-    KICKED("Kicked");
+    KICKED("Kicked"),
+    // Only links to other servers end for these reasons.
+    WRONG_PORT("Incorrect Port"),
+    DUPLICATE_LINK("Duplicate Link"),
+    WRONG_CLUSTER("Wrong Cluster"),
+    LOOP_DETECTED("Loop Detected"),
+    PERMISSIONS_VIOLATION("Permissions Violation"),
+    MINIMUM_VERSION("Minimum Version Required"),
+    REMOTE_ERROR("Remote Error"),
+    REMOVED("Removed"),
+    LINK_MEMORY_EXCEEDED("Link Memory Exceeded");
 
     private final String text;
 

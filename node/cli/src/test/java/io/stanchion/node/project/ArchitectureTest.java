@@ -4,6 +4,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.lang.CompositeArchRule;
+import java.util.stream.Stream;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -145,6 +147,40 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "io.stanchion.gateway.stan..", "io.stanchion.gateway.connection..", "io.stanchion.gateway.net..");
 
+    /** Links are built on the classes for clients, which work without them. */
+    @ArchTest
+    static final ArchRule clientsDoNotKnowLinks = noClasses()
+            .that()
+            .resideInAPackage("io.stanchion.gateway..")
+            .and()
+            .resideOutsideOfPackage("io.stanchion.gateway.link..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.stanchion.gateway.link..");
+
+    /** What two dialects need belongs to the link. Only the package that starts them knows all three. */
+    @ArchTest
+    static final ArchRule dialectsAreIndependent = CompositeArchRule.of(Stream.of("leaf", "supercluster", "route")
+            .map(name -> "io.stanchion.gateway.link." + name + "..")
+            .<ArchRule>map(dialect -> noClasses()
+                    .that()
+                    .resideInAPackage("io.stanchion.gateway.link..")
+                    .and()
+                    .resideOutsideOfPackages(dialect, "io.stanchion.gateway.link.network..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage(dialect))
+            .toList());
+
+    @ArchTest
+    static final ArchRule theWireOfLinksKnowsNoPolicy = classes()
+            .that()
+            .resideInAPackage("io.stanchion.gateway.link.wire..")
+            .should()
+            .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
+                            "io.stanchion.gateway.link.wire..", "io.stanchion.gateway.wire..", "io.stanchion.gateway.core..")
+                    .or(JavaClass.Predicates.resideOutsideOfPackage("io.stanchion..")));
+
     @ArchTest
     static final ArchRule ratisIsConfined = onlyIn(
             "org.apache.ratis..",
@@ -188,6 +224,7 @@ class ArchitectureTest {
             "io.stanchion.gateway.net..",
             "io.stanchion.gateway.connection..",
             "io.stanchion.gateway.websocket..",
+            "io.stanchion.gateway.link",
             "io.stanchion.node.peer..",
             "io.stanchion.node.cli.logging..",
             "io.stanchion.node.monitor..");
