@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link;
 
+import java.util.function.Supplier;
 import java.util.Collection;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
@@ -76,6 +77,7 @@ public final class Link {
     private final AtomicReference<@Nullable CloseReason> closeReason = new AtomicReference<>();
 
     private volatile LinkIdentity identity = LinkIdentity.UNKNOWN;
+    private volatile Supplier<String> streaming = () -> "";
     private volatile boolean wasEstablished;
     private @Nullable Dialect dialect;
 
@@ -231,6 +233,15 @@ public final class Link {
 
     public void identify(LinkIdentity changed) {
         identity = changed;
+    }
+
+    /** Sets the source of {@link io.stanchion.gateway.link.status.LinkStatus#streaming}, which any thread may call. */
+    public void reportStreaming(Supplier<String> state) {
+        streaming = state;
+    }
+
+    String streaming() {
+        return streaming.get();
     }
 
     /** Takes {@code headers} and {@code max_payload} from an INFO or CONNECT. Headers are cut off unless the other server supports them. */

@@ -58,6 +58,7 @@ public final class LinkDirectory {
                 trafficOf(link),
                 link.tls().version(),
                 link.tls().cipherSuite(),
+                link.streaming(),
                 link.bindings().stream()
                         .filter(binding -> !binding.isClosed())
                         .map(LinkBinding::status)

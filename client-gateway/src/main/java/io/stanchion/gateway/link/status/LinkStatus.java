@@ -9,6 +9,7 @@ import java.util.function.Supplier;
  * The status of one established link, for monitoring.
  *
  * @param tlsVersion such as 1.3; empty without TLS
+ * @param streaming whether this node serves the streaming clients behind the link: served, standby or rival; empty if that is not known
  * @param accounts sorted by name
  */
 public record LinkStatus(
@@ -25,6 +26,7 @@ public record LinkStatus(
         LinkTraffic traffic,
         String tlsVersion,
         String tlsCipherSuite,
+        String streaming,
         List<AccountInterest> accounts) {
 
     /**

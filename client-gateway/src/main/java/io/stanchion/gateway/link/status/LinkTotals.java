@@ -12,6 +12,7 @@ import java.util.Map;
  */
 public record LinkTotals(
         int open, long pendingBytes, LinkTraffic traffic, Map<CloseReason, Long> closed, long failedHandshakes) {
+    public static final LinkTotals NONE = new LinkTotals(0, 0, LinkTraffic.NONE, Map.of(), 0);
 
     public long slowConsumers() {
         return closed.entrySet().stream()

@@ -15,7 +15,7 @@ final class PageService implements SystemService {
 
     /** Options whose names differ from those of the parameters of a page. */
     private static final Map<String, String> PARAMETERS =
-            Map.of("subscriptions", "subs", "account", "acc", "include_unused", "unused");
+            Map.of("subscriptions", "subs", "account", "acc", "include_unused", "unused", "name", "gw_name", "accounts", "accs", "account_name", "acc_name");
 
     private static final Map<String, String> STATES = Map.of("0", "open", "1", "closed", "2", "any");
 

@@ -58,7 +58,7 @@ public final class SystemServices implements AutoCloseable {
         this.events = new EventPublisher(system.router());
         this.statistics = new ServerStatistics(envelope, nodeInfo, node);
         this.pages = new PageService(envelope, pages);
-        this.accountEvents = new AccountEvents(envelope, events, node.accounts(), connections);
+        this.accountEvents = new AccountEvents(envelope, events, node);
         this.accountRequests = new AccountRequests(this.pages, accountEvents, connections);
         this.userInfoService = new UserInfoService(envelope);
         this.operators = new RequestDispatcher(envelope, "system-request", 2, () -> true);

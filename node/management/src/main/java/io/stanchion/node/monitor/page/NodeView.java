@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor.page;
 
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -122,6 +123,11 @@ public interface NodeView {
 
     /** The other nodes of the cluster, connected or not. */
     List<PeerStatus> peers();
+
+    /** The links to other NATS servers. */
+    default NetworkStatus network() {
+        return NetworkStatus.NONE;
+    }
 
     StanCounters streaming();
 
