@@ -60,7 +60,16 @@ final class LinkFixture implements AutoCloseable {
                 .toList();
         Dialler dialler = context.dial(
                 new DialSettings(
-                        LinkProtocol.LEAF, "test", parsed, false, tls, isTlsFirst, NO_TIMEOUTS, TIMEOUT_MILLIS, 0, retries),
+                        LinkProtocol.LEAF,
+                        "test",
+                        parsed,
+                        false,
+                        tls,
+                        isTlsFirst,
+                        NO_TIMEOUTS,
+                        TIMEOUT_MILLIS,
+                        0,
+                        retries),
                 link -> add(dialled, new MinimalDialect(context, link, Authenticator.OPEN, tls != null)));
         opened.add(dialler);
         return dialler;
