@@ -36,7 +36,7 @@ public final class LinkBinding {
 
     // Owned by the link's event loop
     private long interestBytes;
-    private @Nullable Subject lastCluster;
+    private Subject lastCluster = Subject.of("");
     private String lastClusterName = "";
 
     LinkBinding(Link link, Account account, Hop hop, String spokeCluster, Login login, Predicate<Message> accepts) {

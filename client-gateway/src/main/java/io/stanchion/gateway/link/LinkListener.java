@@ -106,7 +106,7 @@ public final class LinkListener implements AutoCloseable {
             return null; // closed already
         }
         long network = ClientNetwork.of(remote.getAddress().getAddress());
-        long bytes = LinkMemory.ofLink(hasTls) + ConnectionCost.ofLogin(hasTls);
+        int bytes = LinkMemory.ofLink(hasTls) + ConnectionCost.ofLogin(hasTls);
         return context.loginSlots().tryAcquire(network, bytes, () -> {
             context.gateway()
                     .clientErrors()

@@ -69,12 +69,12 @@ final class LinkSocketHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        boolean isTls = cause instanceof DecoderException && cause.getCause() instanceof SSLException;
-        if (!isTls && !(cause instanceof IOException)) {
+        SSLException ofTls = cause instanceof DecoderException && cause.getCause() instanceof SSLException e ? e : null;
+        if (ofTls == null && !(cause instanceof IOException)) {
             log.error("closing a link after an internal error", cause);
         }
-        if (link != null && isTls) {
-            link.tls().onError(cause.getCause());
+        if (link != null && ofTls != null) {
+            link.tls().onError(ofTls);
         } else if (link != null) {
             link.close(CloseReason.READ_ERROR);
         }
