@@ -1,0 +1,57 @@
+package io.stanchion.gateway.link;
+
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.service.RateLimitedLog;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the accounts in which other servers have interest. A server announces its interest only once, so this node must keep it for the
+ * day when a reload or a JWT brings the account here. Accounts are never removed, so their memory is limited for the whole node, not for
+ * each link. Thread-safe.
+ */
+public final class LearnedAccounts {
+    private static final Logger log = LoggerFactory.getLogger(LearnedAccounts.class);
+
+    /** An empty account with the subscriptions of the node's own services. */
+    static final int ACCOUNT_BYTES = 8 << 10;
+
+    private static final int NAME_LENGTH_MAX = 256;
+    private static final int HEAP_PART = 64;
+
+    private final RateLimitedLog refusals = new RateLimitedLog(log::warn);
+    private final Accounts accounts;
+    private final AtomicLong freeBytes;
+
+    LearnedAccounts(Accounts accounts) {
+        this(accounts, Runtime.getRuntime().maxMemory() / HEAP_PART);
+    }
+
+    LearnedAccounts(Accounts accounts, long bytesMax) {
+        this.accounts = accounts;
+        this.freeBytes = new AtomicLong(bytesMax);
+    }
+
+    /** Returns whether the account exists now. */
+    public boolean tryAdd(Subject name) {
+        String text = name.toString();
+        if (accounts.contains(text)) {
+            return true;
+        }
+        if (name.length() > NAME_LENGTH_MAX) {
+            refusals.write("ignoring the interest of another server in an account with a name of {} bytes", name.length());
+            return false;
+        }
+        if (freeBytes.addAndGet(-ACCOUNT_BYTES) < 0) {
+            refusals.write(
+                    "ignoring the interest of another server in the account {}: other servers have named too many accounts"
+                            + " that are not used here; give this node a larger heap",
+                    text);
+            return false;
+        }
+        accounts.named(text);
+        return true;
+    }
+}
