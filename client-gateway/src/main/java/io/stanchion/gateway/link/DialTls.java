@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -22,8 +23,14 @@ public final class DialTls {
     private final BiFunction<String, Integer, SSLEngine> engines;
     private final long timeoutMillis;
     private final @Nullable ServerTls listener;
+    private final String expectedHost;
 
     private DialTls(BiFunction<String, Integer, SSLEngine> engines, long timeoutMillis, @Nullable ServerTls listener) {
+        this(engines, timeoutMillis, listener, "");
+    }
+
+    private DialTls(BiFunction<String, Integer, SSLEngine> engines, long timeoutMillis, @Nullable ServerTls listener, String expectedHost) {
+        this.expectedHost = expectedHost;
         this.engines = engines;
         this.timeoutMillis = timeoutMillis;
         this.listener = listener;
@@ -46,6 +53,17 @@ public final class DialTls {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("the JVM's default TLS context is unusable", e);
         }
+    }
+
+    /** For a dialler that has only a discovered IP address: it expects the first host name of these URLs in the certificate. */
+    public DialTls withNameOf(List<LinkUrl> configured) {
+        String host = configured.stream().filter(LinkUrl::hasHostName).map(LinkUrl::host).findFirst().orElse("");
+        return new DialTls(engines, timeoutMillis, listener, host);
+    }
+
+    /** Empty if the URLs of the dialler decide. */
+    String expectedHost() {
+        return expectedHost;
     }
 
     long timeoutMillis() {

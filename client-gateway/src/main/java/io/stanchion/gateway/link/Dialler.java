@@ -210,7 +210,14 @@ public final class Dialler implements AutoCloseable {
 
     private String certifiedHost(LinkUrl url) {
         List<LinkUrl> configured = settings.urls();
-        if (url.hasHostName() || configured.contains(url) || certifiedByAddress.contains(url.address())) {
+        DialTls tls = settings.tls();
+        if (url.hasHostName() || certifiedByAddress.contains(url.address())) {
+            return url.host();
+        }
+        if (tls != null && !tls.expectedHost().isEmpty()) {
+            return tls.expectedHost();
+        }
+        if (configured.contains(url)) {
             return url.host();
         }
         return configured.stream()

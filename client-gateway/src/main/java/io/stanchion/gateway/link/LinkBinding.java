@@ -88,9 +88,14 @@ public final class LinkBinding {
         accountLink.announce(filter, this::sendInterest);
     }
 
+    /** From now on, a message on this route names the cluster of the leaf node from which it comes. */
+    public void sendSpokeClusters() {
+        namesSpokeClusters = true;
+    }
+
     /** Like {@link #announce}, for a route whose interest and messages name the cluster of the leaf node from which they come. */
     public void announceBySpoke(InterestFilter filter) {
-        namesSpokeClusters = true;
+        sendSpokeClusters();
         accountLink.announceBySpoke(filter, this::sendInterest);
     }
 

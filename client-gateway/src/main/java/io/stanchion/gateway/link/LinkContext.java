@@ -13,6 +13,7 @@ import io.stanchion.gateway.security.AuthExecutor;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,6 +27,7 @@ public final class LinkContext {
 
     private final NatsServer server;
     private final NodeFacts facts;
+    private final LearnedAccounts learnedAccounts;
     private final Supplier<String> clusterName;
     private final Supplier<String> clusterIdentity;
     private final EventLoop control;
@@ -39,6 +41,7 @@ public final class LinkContext {
             NatsServer server, NodeFacts facts, Supplier<String> clusterName, Supplier<String> clusterIdentity) {
         this.server = server;
         this.facts = facts;
+        this.learnedAccounts = new LearnedAccounts(server.accounts(), server.state().clientMemory());
         this.clusterName = clusterName;
         this.clusterIdentity = clusterIdentity;
         this.control = server.eventLoops().next();
@@ -97,6 +100,19 @@ public final class LinkContext {
     /** The event loop that owns the diallers, and state that several links share. It also serves sockets, so it must not block. */
     public ScheduledExecutorService control() {
         return control;
+    }
+
+    /** Runs a task on {@link #control}, unless the node has stopped. */
+    public void execute(Runnable task) {
+        try {
+            control.execute(task);
+        } catch (RejectedExecutionException e) {
+            // All links have ended with the event loops.
+        }
+    }
+
+    public LearnedAccounts learnedAccounts() {
+        return learnedAccounts;
     }
 
     public LinkDirectory links() {

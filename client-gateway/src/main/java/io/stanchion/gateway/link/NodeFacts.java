@@ -34,6 +34,8 @@ public final class NodeFacts {
         LEAF_URL,
         /** {@code host:port} of the port for other clusters. */
         GATEWAY_URL,
+        /** The ID and the {@code host:port} of each server to which the node has a route. */
+        ROUTED_SERVER,
         /** The other clusters that the node knows. */
         REMOTE_CLUSTER
     }

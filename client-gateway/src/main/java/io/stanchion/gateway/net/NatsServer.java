@@ -57,6 +57,10 @@ public final class NatsServer implements AutoCloseable {
     /** The current settings, with the bound port. */
     private volatile WebSocketConfig webSocket = WebSocketConfig.OFF;
 
+    // Guarded by this.
+    private ClientAddresses ofNodes = ClientAddresses.NONE;
+    private ClientAddresses ofRoutedServers = ClientAddresses.NONE;
+
     private NatsServer(EventLoops loops, GatewayState state, ClientEndpoint plain, ClientEndpoint web) {
         this.loops = loops;
         this.state = state;
@@ -350,7 +354,21 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /** Sets the client addresses of the other live nodes, and sends a new INFO to all clients that understand it. */
-    public void advertise(ClientAddresses others) {
+    public synchronized void advertise(ClientAddresses others) {
+        ofNodes = others;
+        advertiseAll();
+    }
+
+    /** Like {@link #advertise}, for the servers to which this node has routes. */
+    public synchronized void advertiseRouted(ClientAddresses servers) {
+        if (!servers.equals(ofRoutedServers)) {
+            ofRoutedServers = servers;
+            advertiseAll();
+        }
+    }
+
+    private void advertiseAll() {
+        ClientAddresses others = ofNodes.and(ofRoutedServers);
         plain.advertise(others.nats());
         web.advertise(others.webSocket());
     }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.Registration;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import java.util.ArrayList;
@@ -132,7 +133,7 @@ public final class Accounts {
      *
      * @return removes the listener
      */
-    public AutoCloseable listen(Consumer<Account> listener) {
+    public Registration listen(Consumer<Account> listener) {
         adding.lock();
         try {
             byName.values().forEach(listener);

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.route;
 
+import io.stanchion.gateway.core.Registration;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.forwarding.Hop;
