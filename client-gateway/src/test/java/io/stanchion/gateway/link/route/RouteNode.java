@@ -1,5 +1,27 @@
 package io.stanchion.gateway.link.route;
 
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkTimeouts;
+import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.status.LinkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+
 import io.stanchion.gateway.security.User;
 
 /**

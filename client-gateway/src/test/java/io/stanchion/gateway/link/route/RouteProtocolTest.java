@@ -1,5 +1,27 @@
 package io.stanchion.gateway.link.route;
 
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.RawPeer;
+import io.stanchion.gateway.link.wire.LinkJson;
+import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.node.monitor.page.ServerJson.Resources;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import static io.stanchion.gateway.link.route.RouteNode.allowing;
 import static io.stanchion.gateway.link.route.RouteNode.denying;
 import static io.stanchion.gateway.link.route.RouteNode.settings;

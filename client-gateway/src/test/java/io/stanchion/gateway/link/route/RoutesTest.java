@@ -1,5 +1,21 @@
 package io.stanchion.gateway.link.route;
 
+import io.stanchion.gateway.link.status.LinkStatus;
+import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.monitor.page.ServerJson.Resources;
+import io.stanchion.node.monitor.page.Traffic;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import static io.stanchion.gateway.link.route.RouteNode.settings;
 
 import io.nats.client.Connection;
