@@ -29,7 +29,11 @@ public final class DialTls {
         this(engines, timeoutMillis, listener, "");
     }
 
-    private DialTls(BiFunction<String, Integer, SSLEngine> engines, long timeoutMillis, @Nullable ServerTls listener, String expectedHost) {
+    private DialTls(
+            BiFunction<String, Integer, SSLEngine> engines,
+            long timeoutMillis,
+            @Nullable ServerTls listener,
+            String expectedHost) {
         this.expectedHost = expectedHost;
         this.engines = engines;
         this.timeoutMillis = timeoutMillis;
@@ -57,7 +61,11 @@ public final class DialTls {
 
     /** For a dialler that has only a discovered IP address: it expects the first host name of these URLs in the certificate. */
     public DialTls withNameOf(List<LinkUrl> configured) {
-        String host = configured.stream().filter(LinkUrl::hasHostName).map(LinkUrl::host).findFirst().orElse("");
+        String host = configured.stream()
+                .filter(LinkUrl::hasHostName)
+                .map(LinkUrl::host)
+                .findFirst()
+                .orElse("");
         return new DialTls(engines, timeoutMillis, listener, host);
     }
 

@@ -2,9 +2,9 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.service.RateLimitedLog;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.service.RateLimitedLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +44,8 @@ public final class LearnedAccounts {
             return true;
         }
         if (name.length() > NAME_LENGTH_MAX) {
-            refusals.write("ignoring the interest of another server in an account with a name of {} bytes", name.length());
+            refusals.write(
+                    "ignoring the interest of another server in an account with a name of {} bytes", name.length());
             return false;
         }
         if (!tryCharge()) {

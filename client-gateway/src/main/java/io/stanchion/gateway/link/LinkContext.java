@@ -41,7 +41,8 @@ public final class LinkContext {
             NatsServer server, NodeFacts facts, Supplier<String> clusterName, Supplier<String> clusterIdentity) {
         this.server = server;
         this.facts = facts;
-        this.learnedAccounts = new LearnedAccounts(server.accounts(), server.state().clientMemory());
+        this.learnedAccounts =
+                new LearnedAccounts(server.accounts(), server.state().clientMemory());
         this.clusterName = clusterName;
         this.clusterIdentity = clusterIdentity;
         this.control = server.eventLoops().next();

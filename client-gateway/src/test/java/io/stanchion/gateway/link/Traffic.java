@@ -64,7 +64,8 @@ public final class Traffic {
 
     /** Publishes numbers, and returns them when they have reached the server of the receiver. */
     public static List<String> publish(Connection publisher, String subject, Connection receiver) {
-        List<String> texts = IntStream.range(0, MESSAGES).mapToObj(Integer::toString).toList();
+        List<String> texts =
+                IntStream.range(0, MESSAGES).mapToObj(Integer::toString).toList();
         texts.forEach(text -> publisher.publish(subject, text.getBytes(UTF_8)));
         sync(publisher, publisher);
         sync(publisher, receiver);
@@ -115,7 +116,8 @@ public final class Traffic {
         }
     }
 
-    public static void assertInterestEndsWithTheLastSubscriber(Connection from, Connection to) throws InterruptedException {
+    public static void assertInterestEndsWithTheLastSubscriber(Connection from, Connection to)
+            throws InterruptedException {
         Dispatcher first = echo(to, "service");
         Dispatcher second = echo(to, "service");
         to.closeDispatcher(first);

@@ -58,7 +58,9 @@ record Greeting(LinkContext context, RouteSettings settings, int port, boolean i
                 .putIfSet("connect_urls", clients.nats())
                 .putIfSet("ws_connect_urls", clients.webSocket())
                 .putIfSet("leafnode_urls", own(Topic.LEAF_URL).stream().limit(1).toList())
-                .putIfSet("gateway_url", own(Topic.GATEWAY_URL).stream().findFirst().orElse(""))
+                .putIfSet(
+                        "gateway_url",
+                        own(Topic.GATEWAY_URL).stream().findFirst().orElse(""))
                 .putRules("import", config.imports())
                 .putRules("export", config.exports());
     }
@@ -66,9 +68,8 @@ record Greeting(LinkContext context, RouteSettings settings, int port, boolean i
     /** Without {@code ip}, the peer gossips the address from which it sees this node. */
     private LinkJson withAddress(LinkJson info) {
         return LinkUrl.parse(settings.config().advertise(), port)
-                .map(url -> info.put("host", url.host())
-                        .put("port", url.port())
-                        .put("ip", RouteInfo.urlOf(url.address())))
+                .map(url ->
+                        info.put("host", url.host()).put("port", url.port()).put("ip", RouteInfo.urlOf(url.address())))
                 .orElseGet(() -> info.put("host", settings.config().host()).put("port", port));
     }
 

@@ -10,7 +10,6 @@ import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.SystemImports;
-import io.stanchion.gateway.link.serving.ServedLink;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.proto.Login;
@@ -27,7 +26,6 @@ final class RouteAccounts {
     private final LinkContext context;
     private final Link link;
     private final RouteInfo peer;
-    private final ServedLink served;
     private final Subject systemAccount;
 
     /** Guarded by the lock under which the accounts call their listeners. */
@@ -42,7 +40,6 @@ final class RouteAccounts {
         this.peer = peer;
         this.permissions = permissions;
         this.systemAccount = Subject.of(context.accounts().system().name());
-        this.served = context.serving().open(link, Hop.ROUTE, "", peer.serverName());
         this.listener = context.accounts().listen(this::bind);
     }
 
@@ -58,8 +55,8 @@ final class RouteAccounts {
     private void bind(Account account) {
         RoutePermissions present = permissions;
         boolean isSystem = account.equals(context.accounts().system());
-        InterestFilter filter = (pattern, queue) ->
-                present.announces(pattern, queue) && (isSystem || !SystemImports.contains(pattern));
+        InterestFilter filter =
+                (pattern, queue) -> present.announces(pattern, queue) && (isSystem || !SystemImports.contains(pattern));
         LinkBinding binding = bindings.get(account);
         if (binding == null) {
             binding = newBinding(account, filter);
@@ -67,7 +64,6 @@ final class RouteAccounts {
         } else {
             binding.accountLink().changeFilter(filter);
         }
-        binding.setSender(served.attach(binding.accountLink(), Login.ANONYMOUS, present.ofPeer()));
     }
 
     private LinkBinding newBinding(Account account, InterestFilter filter) {
@@ -123,6 +119,5 @@ final class RouteAccounts {
     /** The link closes the bindings itself. */
     void close() {
         listener.close();
-        served.close();
     }
 }

@@ -58,15 +58,14 @@ record RouteInfo(
 
     /** Whether the text can be the ID of a server or the name of a cluster. */
     static boolean isName(String text) {
-        return !text.isEmpty() && text.length() <= NAME_LENGTH_MAX && text.chars().allMatch(c -> c > ' ');
+        return !text.isEmpty()
+                && text.length() <= NAME_LENGTH_MAX
+                && text.chars().allMatch(c -> c > ' ');
     }
 
     /** Drops what is no address, and what exceeds the limit. */
     static List<String> addresses(List<String> urls) {
-        return urls.stream()
-                .flatMap(url -> parse(url).stream())
-                .limit(URLS_MAX)
-                .toList();
+        return urls.stream().flatMap(url -> parse(url).stream()).limit(URLS_MAX).toList();
     }
 
     /** The {@code host:port} of a URL. */

@@ -15,7 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A configuration whose certificates have been read. Immutable; a reload replaces it as a whole. */
-record RouteSettings(RouteConfig config, LinkTimeouts timeouts, Authenticator authenticator, @Nullable ServerTls tls) {
+record RouteSettings(
+        RouteConfig config,
+        LinkTimeouts timeouts,
+        Authenticator authenticator,
+        @Nullable ServerTls tls) {
     private static final long CONNECT_TIMEOUT_MILLIS = 1_000;
 
     /**
@@ -37,7 +41,10 @@ record RouteSettings(RouteConfig config, LinkTimeouts timeouts, Authenticator au
                         "",
                         timeouts.loginMillis());
         return new RouteSettings(
-                config, timeouts, authenticator, config.tls().isOn() ? ServerTls.load(config.tls(), "cluster.tls") : null);
+                config,
+                timeouts,
+                authenticator,
+                config.tls().isOn() ? ServerTls.load(config.tls(), "cluster.tls") : null);
     }
 
     DialSettings dialConfigured(LinkUrl url, RetryPolicy retries) {

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.link.route;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
@@ -13,6 +15,7 @@ import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,9 +23,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
-
-import io.stanchion.gateway.security.User;
 
 /**
  * The client port and the route port of one node. The users {@code A}, {@code B} and {@code LATE} have the password {@code p}, and an account
@@ -71,7 +71,18 @@ final class RouteNode implements AutoCloseable {
         RouteConfig toConfig() {
             LinkTimeouts timeouts = new LinkTimeouts(TIMEOUT_MILLIS, 0, 0, 0);
             return new RouteConfig(
-                    "127.0.0.1", port, advertise, noAdvertise, user, password, tls, urls, 0, imports, exports, timeouts);
+                    "127.0.0.1",
+                    port,
+                    advertise,
+                    noAdvertise,
+                    user,
+                    password,
+                    tls,
+                    urls,
+                    0,
+                    imports,
+                    exports,
+                    timeouts);
         }
     }
 
@@ -101,7 +112,8 @@ final class RouteNode implements AutoCloseable {
     }
 
     static SubjectRules allowing(String... patterns) {
-        return new SubjectRules(Stream.of(patterns).map(SubjectRules.Entry::parse).toList(), List.of());
+        return new SubjectRules(
+                Stream.of(patterns).map(SubjectRules.Entry::parse).toList(), List.of());
     }
 
     static SubjectRules denying(String pattern) {

@@ -1,7 +1,14 @@
 package io.stanchion.gateway.link.route;
 
+import static io.stanchion.gateway.link.route.RouteNode.allowing;
+import static io.stanchion.gateway.link.route.RouteNode.denying;
+import static io.stanchion.gateway.link.route.RouteNode.settings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
@@ -17,17 +24,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import static io.stanchion.gateway.link.route.RouteNode.allowing;
-import static io.stanchion.gateway.link.route.RouteNode.denying;
-import static io.stanchion.gateway.link.route.RouteNode.settings;
-
-import io.stanchion.gateway.core.Message;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The lines on a route, with a peer that the test plays. */
 class RouteProtocolTest {
@@ -69,7 +68,11 @@ class RouteProtocolTest {
 
     private Interest subscribe(String account, String pattern) {
         return node.router(account)
-                .subscribe(Subject.of(pattern), null, Scope.CLUSTER, message -> received.add(message.subject().toString()));
+                .subscribe(
+                        Subject.of(pattern),
+                        null,
+                        Scope.CLUSTER,
+                        message -> received.add(message.subject().toString()));
     }
 
     private void publish(String account, String... subjects) {
@@ -193,7 +196,8 @@ class RouteProtocolTest {
     void shouldHoldItsPermissionsAgainstWildcardsAndALyingPeer() throws IOException {
         node.reload(settings().with(changed -> {
             changed.imports = denying("in.secret");
-            changed.exports = new SubjectRules(allowing("out.*").allow(), denying("out.secret").deny());
+            changed.exports = new SubjectRules(
+                    allowing("out.*").allow(), denying("out.secret").deny());
         }));
         RawPeer peer = join("R", "");
         subscribe("A", "in.secret");

@@ -1,9 +1,16 @@
 package io.stanchion.gateway.link.route;
 
+import static io.stanchion.gateway.link.route.RouteNode.settings;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.node.monitor.page.ServerJson.Resources;
 import io.stanchion.node.monitor.page.Traffic;
 import java.io.IOException;
@@ -11,16 +18,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import static io.stanchion.gateway.link.route.RouteNode.settings;
-
-import io.nats.client.Connection;
-import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** How nodes find and keep their routes. A node of another Raft group stands for any other server. */
 class RoutesTest {
@@ -109,7 +108,10 @@ class RoutesTest {
         RouteNode one = start("one", settings());
         RouteNode two = start("two", settings());
 
-        one.reload(settings().dialling(two.port()).dialling("localhost:" + two.port()).dialling(one.port()));
+        one.reload(settings()
+                .dialling(two.port())
+                .dialling("localhost:" + two.port())
+                .dialling(one.port()));
         two.reload(settings().dialling(one.port()));
 
         await().until(() -> one.confirmedRoutes() == 1 && two.confirmedRoutes() == 1);
