@@ -1,5 +1,6 @@
 package io.stanchion.raftsm;
 
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.AwaitImportProto;
@@ -114,6 +115,8 @@ public final class Commands {
             return compare.toProto();
         } else if (command instanceof RaiseFeatureLevel raise) {
             return raise.toProto();
+        } else if (command instanceof AssignLinks assign) {
+            return assign.toProto();
         } else if (command instanceof ReportDigest report) {
             return report.toProto();
         } else if (command instanceof ImportMessages restore) {
@@ -169,6 +172,7 @@ public final class Commands {
                         .setCount(publisher.count())
                         .setConnectedNanos(publisher.connectedNanos())
                         .setInstance(publisher.instance())
+                        .setLinkEpoch(publisher.linkEpoch())
                         .setAdmin(publisher.isAdmin())));
         return proto.build();
     }
@@ -242,6 +246,7 @@ public final class Commands {
                 .setPingMaxOut(session.getPingMaxOut())
                 .setSource(session.getSource())
                 .setUser(session.getUser())
+                .setBehindLink(session.getBehindLink())
                 .setReplaces(open.replaces())
                 .build();
     }

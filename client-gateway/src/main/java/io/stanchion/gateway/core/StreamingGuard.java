@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core;
 
+import org.jspecify.annotations.Nullable;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 
@@ -26,6 +27,11 @@ public interface StreamingGuard {
         public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
             return false;
         }
+
+        @Override
+        public @Nullable Subject exclusiveSubject() {
+            return null;
+        }
     };
 
     /** Whether clients send requests, publishes or acks to the service at this subject. */
@@ -39,4 +45,8 @@ public interface StreamingGuard {
 
     /** Whether a user with these permissions may still read the channel of a delivery. If not, this call closes the subscription. */
     boolean allowsDelivery(Permissions permissions, Recipient recipient);
+
+    /** The subject of connect requests, if no other streaming server may answer there; null for a partition. */
+    @Nullable
+    Subject exclusiveSubject();
 }

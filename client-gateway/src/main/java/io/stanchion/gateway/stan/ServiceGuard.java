@@ -1,5 +1,6 @@
 package io.stanchion.gateway.stan;
 
+import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
@@ -22,11 +23,12 @@ final class ServiceGuard implements StreamingGuard {
     private final CloseRequests closes;
     private final SessionView sessions;
     private final String account;
+    private final @Nullable Subject exclusiveSubject;
 
     /** Ack inboxes of the subscriptions whose close is not applied yet. */
     private final Set<String> closing = ConcurrentHashMap.newKeySet();
 
-    ServiceGuard(StanSubjects subjects, StanAuthorizer authorizer, CloseRequests closes, SessionView sessions) {
+    ServiceGuard(StanSubjects subjects, ChannelOwner owner, StanAuthorizer authorizer, CloseRequests closes, SessionView sessions) {
         this.requests = Stream.of(
                         subjects.publishes() + ".>",
                         subjects.ackInboxes(),
@@ -43,6 +45,7 @@ final class ServiceGuard implements StreamingGuard {
         this.closes = closes;
         this.sessions = sessions;
         this.account = subjects.account();
+        this.exclusiveSubject = owner instanceof SoleOwner ? Subject.of(subjects.connects()) : null;
     }
 
     @Override
@@ -58,6 +61,11 @@ final class ServiceGuard implements StreamingGuard {
     @Override
     public boolean isAck(Subject subject) {
         return acks.matches(subject);
+    }
+
+    @Override
+    public @Nullable Subject exclusiveSubject() {
+        return exclusiveSubject;
     }
 
     @Override

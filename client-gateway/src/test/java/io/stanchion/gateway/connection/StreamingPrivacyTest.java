@@ -45,6 +45,11 @@ class StreamingPrivacyTest {
             public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
                 return !recipient.channel().equals("revoked");
             }
+
+            @Override
+            public Subject exclusiveSubject() {
+                return Subject.of("_STAN.discover.test");
+            }
         });
     }
 

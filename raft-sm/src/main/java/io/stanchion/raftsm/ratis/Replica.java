@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.ratis;
 
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.command.Batch;
@@ -244,6 +245,11 @@ final class Replica {
 
     RunStore runs() {
         return store.runs();
+    }
+
+    /** May be called from any thread. */
+    List<LinkAssignment> linkAssignments() {
+        return state.linkAssignments().all();
     }
 
     Sessions sessions() {

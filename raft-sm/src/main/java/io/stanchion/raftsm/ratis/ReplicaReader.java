@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.ratis;
 
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.MachineTotals;
@@ -56,6 +57,12 @@ public final class ReplicaReader implements ReplicaView {
     public ImportPhase importPhase() {
         Replica running = replica.get();
         return running == null ? ImportPhase.UNDECIDED : running.importPhase();
+    }
+
+    @Override
+    public List<LinkAssignment> linkAssignments() {
+        Replica running = replica.get();
+        return running == null ? List.of() : running.linkAssignments();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.LinkSender;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
@@ -100,6 +101,9 @@ final class ImportedService implements Subscriber, AutoCloseable {
     public boolean deliver(Message request) {
         Sender sender = request.sender();
         if (sender == null || importer.streaming().isRequest(request.subject())) {
+            return false;
+        }
+        if (sender instanceof LinkSender link && link.mayBeReplaced()) {
             return false;
         }
         ImportPath before = ImportPath.of(request);

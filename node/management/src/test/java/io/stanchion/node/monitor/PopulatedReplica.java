@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.DeadLetterStatsRecord;
 import io.stanchion.raftsm.budget.MemoryStatus;
@@ -43,6 +44,11 @@ final class PopulatedReplica implements ReplicaView {
     @Override
     public ImportPhase importPhase() {
         return ImportPhase.SKIPPED;
+    }
+
+    @Override
+    public List<LinkAssignment> linkAssignments() {
+        return List.of();
     }
 
     @Override

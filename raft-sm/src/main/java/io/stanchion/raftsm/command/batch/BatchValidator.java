@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command.batch;
 
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
@@ -55,6 +56,7 @@ final class BatchValidator {
             case PROGRESS -> ReportProgress.check(command.getProgress());
             case DEAD_LETTERS -> DeadLetter.check(command.getDeadLetters());
             case CONFIGURE -> validate(command.getConfigure().getSettings());
+            case ASSIGN_LINKS -> AssignLinks.check(command.getAssignLinks());
             case MOVE_DURABLE -> MoveDurable.check(command.getMoveDurable());
             case CREATE_CHANNEL -> command.getCreateChannel().getChannel().isEmpty() ? "a channel without a name" : "";
             case SET_CHANNEL_LIMITS ->

@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.command.batch;
 
+import io.stanchion.proto.command.DeleteChannelProto;
+import io.stanchion.raftsm.command.AssignLinks;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.AppendProto;
@@ -88,15 +90,12 @@ final class CommandCodec {
                         ReplicatedSettings.from(proto.getConfigure().getSettings()),
                         proto.getConfigure().getTerm());
             case TICK -> new Tick();
+            case ASSIGN_LINKS -> AssignLinks.from(proto.getAssignLinks());
             case EXPIRE_CHANNEL ->
                 new ExpireChannel(
                         proto.getExpireChannel().getChannel(),
                         proto.getExpireChannel().getChannelId());
-            case DELETE_CHANNEL ->
-                new DeleteChannel(
-                        proto.getDeleteChannel().getChannel(),
-                        proto.getDeleteChannel().getChannelId(),
-                        proto.getDeleteChannel().getForce());
+            case DELETE_CHANNEL -> deleteChannel(proto.getDeleteChannel());
             case PURGE_CHANNEL -> purgeChannel(proto.getPurgeChannel());
             case DELETE_DURABLE -> deleteDurable(proto.getDeleteDurable());
             case MOVE_DURABLE -> MoveDurable.from(proto.getMoveDurable());
@@ -123,6 +122,10 @@ final class CommandCodec {
         return proto.hasUpload() ? new AppendLarge(proto.getUpload(), message) : message;
     }
 
+    private static DeleteChannel deleteChannel(DeleteChannelProto proto) {
+        return new DeleteChannel(proto.getChannel(), proto.getChannelId(), proto.getForce());
+    }
+
     private static PurgeChannel purgeChannel(PurgeChannelProto proto) {
         return new PurgeChannel(proto.getChannel(), proto.getLast(), proto.getAgeNanos(), proto.getChannelId());
     }
@@ -145,7 +148,8 @@ final class CommandCodec {
                     publisher.getAdmin(),
                     Login.ofRestrictedUser(publisher.getRestrictedUser()),
                     publisher.getConnectedNanos(),
-                    publisher.getInstance()));
+                    publisher.getInstance(),
+                    publisher.getLinkEpoch()));
         }
         return new Append(proto.getChannel(), publishers, proto.getRecords());
     }
@@ -162,6 +166,7 @@ final class CommandCodec {
                 .setSource(proto.getSource())
                 .setUser(proto.getUser())
                 .setRestricted(proto.getRestricted())
+                .setBehindLink(proto.getBehindLink())
                 .addAllInboxPrefixes(proto.getInboxPrefixesList())
                 .build();
         return new OpenSession(session, proto.getReplaces());

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model.view;
 
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.MachineTotals;
@@ -17,6 +18,9 @@ public interface ReplicaView {
 
     /** Does not wait for apply. */
     ImportPhase importPhase();
+
+    /** The serving nodes of links. Does not wait for apply. */
+    List<LinkAssignment> linkAssignments();
 
     /** The settings in force. They come from the leader, and may differ from this node's configuration. */
     ReplicatedSettings settings();
