@@ -22,6 +22,9 @@ public interface ReplicaView {
     /** The serving nodes of links. Does not wait for apply. */
     List<LinkAssignment> linkAssignments();
 
+    /** The time of the first log entry in Unix nanoseconds, which is the same on all replicas; 0 until that entry is applied. */
+    long originNanos();
+
     /** The settings in force. They come from the leader, and may differ from this node's configuration. */
     ReplicatedSettings settings();
 
