@@ -113,6 +113,11 @@ public final class GatewayState {
         reconnectCoordinator = changed;
     }
 
+    /** See {@link ReconnectCoordinator#nowNanos}. */
+    public long clusterNanos() {
+        return reconnectCoordinator.nowNanos();
+    }
+
     ReconnectCoordinator reconnectCoordinator() {
         return reconnectCoordinator;
     }

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.link;
 
+import io.stanchion.gateway.link.serving.LinkServing;
+import io.stanchion.gateway.core.Timers;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.GatewayState;
@@ -29,6 +31,7 @@ public final class LinkContext {
     private final Supplier<String> clusterName;
     private final Supplier<String> clusterIdentity;
     private final EventLoop control;
+    private final LinkServing serving;
     private final LinkDirectory links = new LinkDirectory();
     private final ConnectionSlots loginSlots =
             new ConnectionSlots(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / LOGIN_PART);
@@ -42,6 +45,7 @@ public final class LinkContext {
         this.clusterName = clusterName;
         this.clusterIdentity = clusterIdentity;
         this.control = server.eventLoops().next();
+        this.serving = new LinkServing(facts, Timers.of(control), server.state()::clusterNanos);
     }
 
     public NatsServer server() {
@@ -97,6 +101,10 @@ public final class LinkContext {
     /** The event loop that owns the diallers, and state that several links share. It also serves sockets, so it must not block. */
     public ScheduledExecutorService control() {
         return control;
+    }
+
+    public LinkServing serving() {
+        return serving;
     }
 
     public LinkDirectory links() {

@@ -34,6 +34,10 @@ public final class NodeFacts {
         LEAF_URL,
         /** {@code host:port} of the port for other clusters. */
         GATEWAY_URL,
+        /** How many links the node has to hubs, to route peers and to each other cluster. */
+        LINK_REACH,
+        /** The clients behind links for which the node has found another streaming server with our cluster ID. */
+        RIVAL,
         /** The other clusters that the node knows. */
         REMOTE_CLUSTER
     }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link;
 
+import io.stanchion.gateway.core.forwarding.Hop;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -30,6 +31,9 @@ final class LinkFixture implements AutoCloseable {
     final Router router;
     Authenticator authenticator = Authenticator.OPEN;
 
+    /** What the router takes new links for. */
+    volatile Hop hop = Hop.LEAF;
+
     private final BlockingQueue<MinimalDialect> accepted = new LinkedBlockingQueue<>();
     private final BlockingQueue<MinimalDialect> dialled = new LinkedBlockingQueue<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -50,7 +54,7 @@ final class LinkFixture implements AutoCloseable {
         opened.add(listener);
         listener.configure(timeouts, tls);
         Authenticator logins = authenticator;
-        listener.open(link -> add(accepted, new MinimalDialect(context, link, logins, tls != null)));
+        listener.open(link -> add(accepted, new MinimalDialect(context, link, logins, tls != null, hop)));
         return listener;
     }
 
@@ -61,7 +65,7 @@ final class LinkFixture implements AutoCloseable {
         Dialler dialler = context.dial(
                 new DialSettings(
                         LinkProtocol.LEAF, "test", parsed, false, tls, isTlsFirst, NO_TIMEOUTS, TIMEOUT_MILLIS, 0, retries),
-                link -> add(dialled, new MinimalDialect(context, link, Authenticator.OPEN, tls != null)));
+                link -> add(dialled, new MinimalDialect(context, link, Authenticator.OPEN, tls != null, hop)));
         opened.add(dialler);
         return dialler;
     }

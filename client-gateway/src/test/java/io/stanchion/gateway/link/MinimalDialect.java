@@ -21,9 +21,11 @@ final class MinimalDialect implements Dialect {
     private final LinkContext context;
     private final Authenticator authenticator;
     private final boolean hasTls;
+    private final Hop hop;
     private boolean hasSentConnect;
 
-    MinimalDialect(LinkContext context, Link link, Authenticator authenticator, boolean hasTls) {
+    MinimalDialect(LinkContext context, Link link, Authenticator authenticator, boolean hasTls, Hop hop) {
+        this.hop = hop;
         this.context = context;
         this.link = link;
         this.authenticator = authenticator;
@@ -69,7 +71,7 @@ final class MinimalDialect implements Dialect {
         link.acceptPeerLimits(other);
         if (link.establish(Link.TRUSTED_OWNER, LinkIdentity.UNKNOWN)) {
             LinkBinding binding =
-                    link.bind(context.accounts().global(), Hop.LEAF, "spoke-" + link.id(), Login.ANONYMOUS, message -> true);
+                    link.bind(context.accounts().global(), hop, hop == Hop.LEAF ? "spoke-" + link.id() : "", Login.ANONYMOUS, message -> true);
             if (!link.isDialled()) { // both ends may be in one server, where interest would circle
                 binding.announce(InterestFilter.ALL);
             }

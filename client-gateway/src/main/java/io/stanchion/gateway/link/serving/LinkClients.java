@@ -71,7 +71,7 @@ final class LinkClients implements LinkSender {
                     .putIfSet("name", link.serverName())
                     .put("kind", "Leafnode"); // other links do not reach imports
         }
-        return json.toString();
+        return json.encode();
     }
 
     @Override

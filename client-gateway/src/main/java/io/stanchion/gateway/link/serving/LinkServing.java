@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.serving;
 
+import java.util.Locale;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.link.Link;
@@ -47,6 +48,7 @@ public final class LinkServing {
     public ServedLink open(Link link, Hop kind, String peer, String serverName) {
         LinkGroup group = LinkGroup.of(kind, peer.isEmpty() ? serverName : peer);
         ServedLink served = new ServedLink(this, link, kind, group, serverName, clusterNanos.getAsLong());
+        link.reportStreaming(() -> served.state().name().toLowerCase(Locale.ROOT));
         links.add(served);
         if (group.hasServingNode() || link.isDialled()) {
             outbound.add(served);
