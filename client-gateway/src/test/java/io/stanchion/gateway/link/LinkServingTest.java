@@ -220,6 +220,7 @@ class LinkServingTest {
         assertThat(withRival.link.state()).as("a subscriber that does not answer").isEqualTo(State.SERVED);
         withRival.wire.say("LMSG " + inbox + " 0", "");
         withRival.read("LS- " + DISCOVER);
+        withRival.wire.say("LS- " + DISCOVER);
         neighbour.read("LS- " + DISCOVER);
         assertThat(neighbour.link.state()).isEqualTo(State.RIVAL);
         for (Peer peer : List.of(neighbour, ofAnotherUser)) {
