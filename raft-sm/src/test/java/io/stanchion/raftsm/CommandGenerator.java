@@ -1,12 +1,12 @@
 package io.stanchion.raftsm;
 
-import io.stanchion.raftsm.command.AssignLinks;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;
 import io.stanchion.raftsm.command.CloseSubscription;
@@ -122,7 +122,14 @@ final class CommandGenerator {
             int count = random.nextInt(1, random.nextInt(10) == 0 ? 20 : 4);
             long connectedNanos = count < 3 ? 0 : count;
             publishers.add(new Append.Publisher(
-                    connId, client, count, random.nextInt(30) == 0, Login.ANONYMOUS, connectedNanos, count % 2, linkEpoch(state)));
+                    connId,
+                    client,
+                    count,
+                    random.nextInt(30) == 0,
+                    Login.ANONYMOUS,
+                    connectedNanos,
+                    count % 2,
+                    linkEpoch(state)));
             total += count;
         }
         return new Append(channel(), publishers, Script.records(total, random.nextInt(2, 30)));
@@ -130,12 +137,16 @@ final class CommandGenerator {
 
     /** Mostly none, often a current one, and sometimes one that has just ended. */
     private long linkEpoch(MachineState state) {
-        return random.nextInt(4) > 0 ? 0 : Math.max(0, state.linkAssignments().epochOf(pick(LINKS)) - random.nextInt(2));
+        return random.nextInt(4) > 0
+                ? 0
+                : Math.max(0, state.linkAssignments().epochOf(pick(LINKS)) - random.nextInt(2));
     }
 
     private AssignLinks assignLinks(MachineState state) {
         String name = pick(LINKS);
-        long replaces = random.nextInt(4) == 0 ? random.nextInt(3) : state.linkAssignments().epochOf(name);
+        long replaces = random.nextInt(4) == 0
+                ? random.nextInt(3)
+                : state.linkAssignments().epochOf(name);
         return new AssignLinks(name, pick(List.of("a", "b", "c")), random.nextInt(3), replaces);
     }
 

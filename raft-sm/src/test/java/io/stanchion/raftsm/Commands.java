@@ -1,6 +1,5 @@
 package io.stanchion.raftsm;
 
-import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.AwaitImportProto;
@@ -33,6 +32,7 @@ import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.command.Ack;
 import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;

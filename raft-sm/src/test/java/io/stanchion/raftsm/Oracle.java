@@ -1,10 +1,10 @@
 package io.stanchion.raftsm;
 
-import io.stanchion.proto.command.Refusal;
-import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.proto.command.ImportReply;
+import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.ExpireChannel;

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm;
 
-import io.stanchion.raftsm.command.AssignLinks;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.ChannelLimitsProto;
@@ -8,6 +7,7 @@ import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;
@@ -237,7 +237,8 @@ final class Script {
             int count = star < 0 ? 1 : Integer.parseInt(publisher.substring(star + 1));
             String name = star < 0 ? publisher : publisher.substring(0, star);
             ByteString connId = ByteString.copyFromUtf8(name.startsWith("conn:") ? name.substring(5) : "");
-            list.add(new Append.Publisher(connId, name, count, name.startsWith("operator:"), Login.ANONYMOUS, 0, 0, epoch));
+            list.add(new Append.Publisher(
+                    connId, name, count, name.startsWith("operator:"), Login.ANONYMOUS, 0, 0, epoch));
             total += count;
         }
         return new Append(channel, list, records(total, (int) number(options, "size", 5)));

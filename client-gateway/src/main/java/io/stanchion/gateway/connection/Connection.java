@@ -1,10 +1,10 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.access.ClientAuthorizer;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.connection.socket.LingeringClose;
 import io.stanchion.gateway.connection.status.ClientDescription;
 import io.stanchion.gateway.connection.status.CloseReason;

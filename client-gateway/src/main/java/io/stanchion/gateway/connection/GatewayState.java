@@ -1,10 +1,10 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.order.DrainingPublishers;
 import io.stanchion.gateway.connection.order.ReconnectCoordinator;
+import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.GatewayMetrics;

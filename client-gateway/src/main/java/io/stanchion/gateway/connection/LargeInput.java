@@ -1,8 +1,8 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.core.memory.ClientMemory;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.wire.LargePayloads;
 import java.util.concurrent.Future;

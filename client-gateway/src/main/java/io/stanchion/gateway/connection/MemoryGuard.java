@@ -1,8 +1,8 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
+import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.core.memory.LargestHolders;
 import io.stanchion.gateway.core.memory.LargestHolders.Held;
 import java.util.Collection;

@@ -83,7 +83,8 @@ public final class OutboundBuffer {
     private @Nullable Runnable onDrained;
 
     /** @param drop aborts the connection of a slow consumer; may be called on any thread, and more than once */
-    public OutboundBuffer(Channel socket, EventLoopContext loopContext, ConnectionLimits limits, Consumer<CloseReason> drop) {
+    public OutboundBuffer(
+            Channel socket, EventLoopContext loopContext, ConnectionLimits limits, Consumer<CloseReason> drop) {
         this.socket = socket;
         this.loopContext = loopContext;
         this.drop = drop;

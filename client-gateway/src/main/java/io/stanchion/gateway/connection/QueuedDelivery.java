@@ -1,10 +1,10 @@
 package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 
 /** A delivery to a connection or link of another event loop. It has reserved space in the receiver's outbound buffer. */
 public interface QueuedDelivery {

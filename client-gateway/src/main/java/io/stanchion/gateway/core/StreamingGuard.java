@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core;
 
-import org.jspecify.annotations.Nullable;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
+import org.jspecify.annotations.Nullable;
 
 /** What connections and imports need to know about the streaming service of their account. Thread-safe; no call blocks. */
 public interface StreamingGuard {

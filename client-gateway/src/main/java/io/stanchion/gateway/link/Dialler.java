@@ -1,6 +1,5 @@
 package io.stanchion.gateway.link;
 
-import java.util.Objects;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.status.CloseReason;
 import java.net.InetAddress;
@@ -15,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -101,7 +101,8 @@ public final class Dialler implements AutoCloseable {
                 .findFirst()
                 .orElse(configured.isEmpty() ? new LinkUrl("", "", "", "", 0) : configured.get(0));
         for (LinkUrl url : discovered) {
-            urls.putIfAbsent(url.address(), new LinkUrl(model.scheme(), model.user(), model.password(), url.host(), url.port()));
+            urls.putIfAbsent(
+                    url.address(), new LinkUrl(model.scheme(), model.user(), model.password(), url.host(), url.port()));
         }
         return urls;
     }
@@ -185,8 +186,8 @@ public final class Dialler implements AutoCloseable {
             return;
         }
         DialSettings present = settings;
-        LinkEndpoint endpoint =
-                new LinkEndpoint.Dialled(present, url, certifiedHost(url), closed -> onControl(() -> onEnded(url, closed)));
+        LinkEndpoint endpoint = new LinkEndpoint.Dialled(
+                present, url, certifiedHost(url), closed -> onControl(() -> onEnded(url, closed)));
         context.server()
                 .eventLoops()
                 .connect(
@@ -202,7 +203,9 @@ public final class Dialler implements AutoCloseable {
 
     /** Netty puts the system call before the reason, and the address after it. */
     private static String reasonOf(Throwable failure) {
-        return String.valueOf(failure.getMessage()).replaceFirst("^.*failed(?: with error\\(-?\\d+\\))?: ", "").replaceFirst(": \\S*/.*$", "");
+        return String.valueOf(failure.getMessage())
+                .replaceFirst("^.*failed(?: with error\\(-?\\d+\\))?: ", "")
+                .replaceFirst(": \\S*/.*$", "");
     }
 
     private String certifiedHost(LinkUrl url) {
@@ -210,7 +213,11 @@ public final class Dialler implements AutoCloseable {
         if (url.hasHostName() || configured.contains(url) || certifiedByAddress.contains(url.address())) {
             return url.host();
         }
-        return configured.stream().filter(LinkUrl::hasHostName).findFirst().orElse(url).host();
+        return configured.stream()
+                .filter(LinkUrl::hasHostName)
+                .findFirst()
+                .orElse(url)
+                .host();
     }
 
     /** Runs on the event loop of the socket. */
@@ -259,7 +266,8 @@ public final class Dialler implements AutoCloseable {
             ended.complete(null);
         } else {
             retry = context.control()
-                    .schedule(this::attempt, requestedMillis < 0 ? delayMillis : requestedMillis, TimeUnit.MILLISECONDS);
+                    .schedule(
+                            this::attempt, requestedMillis < 0 ? delayMillis : requestedMillis, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.stanchion.gateway.link;
 
-import java.util.function.Supplier;
-import java.util.Collection;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import io.stanchion.gateway.connection.EventLoopContext;
@@ -29,6 +27,7 @@ import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +39,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -389,7 +389,9 @@ public final class Link {
     private void logEnd(CloseReason reason) {
         String line = this + " - " + protocol.title() + " connection closed: " + reason.text();
         if (reason.isSlowConsumer()) {
-            log.warn("{}; the other server reads too slowly for max_pending, write_deadline or this node's memory", line);
+            log.warn(
+                    "{}; the other server reads too slowly for max_pending, write_deadline or this node's memory",
+                    line);
         } else if (wasEstablished()) {
             log.info("{}", line);
         }

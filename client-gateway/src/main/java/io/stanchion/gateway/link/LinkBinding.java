@@ -119,7 +119,9 @@ public final class LinkBinding {
     }
 
     private SubjectMatch match(Subject subject) {
-        return link.loopContext().matchCache().find(accountLink.account().router(), subject.array(), 0, subject.length());
+        return link.loopContext()
+                .matchCache()
+                .find(accountLink.account().router(), subject.array(), 0, subject.length());
     }
 
     /** Event loop: publishes a message from the other server. */

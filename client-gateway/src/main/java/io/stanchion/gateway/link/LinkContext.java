@@ -1,13 +1,13 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.link.serving.LinkServing;
-import io.stanchion.gateway.core.Timers;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.link.serving.LinkServing;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.NatsServer;

@@ -1,12 +1,12 @@
 package io.stanchion.gateway.link;
 
-import java.time.Instant;
-import java.util.Comparator;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.status.LinkTraffic;
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,7 +37,9 @@ public final class LinkDirectory {
         List<Link> links = established(protocol);
         return new LinkTotals(
                 links.size(),
-                links.stream().mapToLong(link -> link.output().buffer().pendingBytes()).sum(),
+                links.stream()
+                        .mapToLong(link -> link.output().buffer().pendingBytes())
+                        .sum(),
                 links.stream().map(LinkDirectory::trafficOf).reduce(past.traffic, LinkTraffic::plus),
                 Map.copyOf(past.byReason),
                 past.failedHandshakes);
@@ -70,7 +72,12 @@ public final class LinkDirectory {
         LinkInput in = link.input();
         LinkOutput out = link.output();
         return new LinkTraffic(
-                in.messages.get(), in.bytes.get(), in.oversized.get(), out.messages.get(), out.bytes.get(), out.oversized.get());
+                in.messages.get(),
+                in.bytes.get(),
+                in.oversized.get(),
+                out.messages.get(),
+                out.bytes.get(),
+                out.oversized.get());
     }
 
     private synchronized List<Link> established(LinkProtocol protocol) {

@@ -34,9 +34,7 @@ sealed interface LinkEndpoint {
 
         @Override
         public long handshakeMillis() {
-            return timeouts().effectiveLoginMillis()
-                    + settings.firstInfoTimeoutMillis()
-                    + tls().timeoutMillis();
+            return timeouts().effectiveLoginMillis() + settings.firstInfoTimeoutMillis() + tls().timeoutMillis();
         }
 
         DialTls tls() {

@@ -277,7 +277,8 @@ final class LinkInput implements LinkSink, LargeInput.Source {
     @Override
     public void onError(String text) {
         if (checkHandshakeLength()) {
-            gateway.clientErrors().write(link + " - " + link.protocol().title() + " Error '" + LinkIdentity.printable(text) + "'");
+            gateway.clientErrors()
+                    .write(link + " - " + link.protocol().title() + " Error '" + LinkIdentity.printable(text) + "'");
             link.dialect().onError(text);
         }
     }
@@ -287,7 +288,8 @@ final class LinkInput implements LinkSink, LargeInput.Source {
         switch (violation) {
             case UNKNOWN_OPERATION -> link.fail(details, "Unknown Protocol Operation", CloseReason.PROTOCOL_VIOLATION);
             case BAD_ARGUMENTS -> link.fail(details, "Protocol Violation", CloseReason.PROTOCOL_VIOLATION);
-            case LINE_TOO_LONG -> link.fail(details, "maximum control line exceeded", CloseReason.CONTROL_LINE_EXCEEDED);
+            case LINE_TOO_LONG ->
+                link.fail(details, "maximum control line exceeded", CloseReason.CONTROL_LINE_EXCEEDED);
             case NOT_LOGGED_IN -> link.fail(details, "Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
         }
     }

@@ -36,7 +36,8 @@ final class LinkLogin {
 
     /** To be called when the other server can send its INFO. */
     void awaitFirstInfo() {
-        if (endpoint instanceof LinkEndpoint.Dialled dialled && dialled.settings().firstInfoTimeoutMillis() > 0) {
+        if (endpoint instanceof LinkEndpoint.Dialled dialled
+                && dialled.settings().firstInfoTimeoutMillis() > 0) {
             deadlines.add(link.schedule(this::requireInfo, dialled.settings().firstInfoTimeoutMillis()));
         }
     }

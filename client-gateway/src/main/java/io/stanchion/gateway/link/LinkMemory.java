@@ -71,7 +71,8 @@ final class LinkMemory implements BufferHolder {
 
     @Override
     public long heldBytes() {
-        return link.output().buffer().bufferBytes() + link.input().incompleteBytes.get();
+        return link.output().buffer().bufferBytes()
+                + link.input().incompleteBytes.get();
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.link;
 
 import io.netty.channel.Channel;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.EventLoopContext;
 import io.stanchion.gateway.connection.OutboundBuffer;
 import io.stanchion.gateway.connection.QueuedDelivery;
+import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.link;
 
+import io.netty.channel.EventLoop;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.PingTimer;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.wire.NatsWriter;
-import io.netty.channel.EventLoop;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;

@@ -36,7 +36,8 @@ final class LinkTls {
     /** Runs {@code next} when the handshake at the first byte is complete; at once if there is none. */
     void afterFirstHandshake(Runnable next) {
         TlsHandler handler = handler();
-        if (endpoint instanceof LinkEndpoint.Dialled dialled && dialled.settings().isTlsFirst()) {
+        if (endpoint instanceof LinkEndpoint.Dialled dialled
+                && dialled.settings().isTlsFirst()) {
             start(next);
         } else if (handler != null && !handler.isAfterInfo()) {
             onSecured = next;

@@ -57,8 +57,7 @@ public final class NatsServer implements AutoCloseable {
     /** The current settings, with the bound port. */
     private volatile WebSocketConfig webSocket = WebSocketConfig.OFF;
 
-    private NatsServer(
-            EventLoops loops, GatewayState state, ClientEndpoint plain, ClientEndpoint web) {
+    private NatsServer(EventLoops loops, GatewayState state, ClientEndpoint plain, ClientEndpoint web) {
         this.loops = loops;
         this.state = state;
         this.plain = plain;

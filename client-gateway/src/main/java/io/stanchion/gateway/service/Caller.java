@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param replyTo null if it wants no response
  * @param link null unless the client is connected to another NATS server
  */
-public record Caller(Login login, @Nullable Subject replyTo, @Nullable LinkSender link) {
+public record Caller(
+        Login login, @Nullable Subject replyTo, @Nullable LinkSender link) {
     public static Caller of(Message request) {
         return new Caller(loginOf(request), request.reply(), linkOf(request));
     }

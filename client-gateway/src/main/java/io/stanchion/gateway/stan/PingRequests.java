@@ -44,7 +44,10 @@ final class PingRequests implements Subscriber {
                     PingSessionProto.newBuilder().setConnId(ping.getConnId()).build();
             CommandProto command = caller.newCommand().setPingSession(ask).build();
             log.append(
-                    caller, ReplicatedLog.NO_CHANNEL, command, reply -> answerKnown(caller, StanErrors.of(reply.getRefusal())));
+                    caller,
+                    ReplicatedLog.NO_CHANNEL,
+                    command,
+                    reply -> answerKnown(caller, StanErrors.of(reply.getRefusal())));
         }
         return true;
     }

@@ -1,13 +1,13 @@
 package io.stanchion.gateway.stan;
 
-import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.LinkSender;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.service.BytesCache;
@@ -170,7 +170,11 @@ final class PublishRequests implements Subscriber {
     record Channel(String name, String fullName, Subject subject, boolean isValid) {
         static Channel of(String account, String subjectPrefix, byte[] bytes) {
             String name = new String(bytes, StandardCharsets.UTF_8);
-            return new Channel(name, new QualifiedName(account, name).toString(), Subject.of(subjectPrefix + name), ChannelNames.isValid(name));
+            return new Channel(
+                    name,
+                    new QualifiedName(account, name).toString(),
+                    Subject.of(subjectPrefix + name),
+                    ChannelNames.isValid(name));
         }
     }
 

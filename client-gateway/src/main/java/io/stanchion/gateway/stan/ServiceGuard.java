@@ -1,6 +1,5 @@
 package io.stanchion.gateway.stan;
 
-import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks each delivery to a restricted user against the current permissions of its connection. So a reload, a changed JWT and a reconnect
@@ -28,7 +28,12 @@ final class ServiceGuard implements StreamingGuard {
     /** Ack inboxes of the subscriptions whose close is not applied yet. */
     private final Set<String> closing = ConcurrentHashMap.newKeySet();
 
-    ServiceGuard(StanSubjects subjects, ChannelOwner owner, StanAuthorizer authorizer, CloseRequests closes, SessionView sessions) {
+    ServiceGuard(
+            StanSubjects subjects,
+            ChannelOwner owner,
+            StanAuthorizer authorizer,
+            CloseRequests closes,
+            SessionView sessions) {
         this.requests = Stream.of(
                         subjects.publishes() + ".>",
                         subjects.ackInboxes(),

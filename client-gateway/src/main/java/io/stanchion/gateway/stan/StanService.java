@@ -74,11 +74,11 @@ public final class StanService implements AutoCloseable {
                 refusals);
         this.pings = new PingRequests(replies, requests, ports.sessions());
         StanAuthorizer authorizer = new StanAuthorizer(subjects, ports.deadLetters());
-        this.publishes =
-                new PublishRequests(bus, requests, replies, counters, authorizer, refusals, subjects);
+        this.publishes = new PublishRequests(bus, requests, replies, counters, authorizer, refusals, subjects);
         this.acks = new AckRequests(ports.acks(), refusals);
         this.subscribes = new SubscribeRequests(subjects, owner, replies, requests, authorizer, refusals, ports);
-        this.closes = new CloseRequests(owner, replies, ports.log(), requests, ports.acks(), ports.sessions(), refusals);
+        this.closes =
+                new CloseRequests(owner, replies, ports.log(), requests, ports.acks(), ports.sessions(), refusals);
         bus.guardWith(new ServiceGuard(subjects, owner, authorizer, closes, ports.sessions()));
     }
 

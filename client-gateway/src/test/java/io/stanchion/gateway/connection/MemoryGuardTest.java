@@ -2,10 +2,10 @@ package io.stanchion.gateway.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.connection.socket.TlsHandler;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;

@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.core.forwarding.Hop;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.wire.LinkProtocol;
@@ -64,7 +64,16 @@ final class LinkFixture implements AutoCloseable {
                 .toList();
         Dialler dialler = context.dial(
                 new DialSettings(
-                        LinkProtocol.LEAF, "test", parsed, false, tls, isTlsFirst, NO_TIMEOUTS, TIMEOUT_MILLIS, 0, retries),
+                        LinkProtocol.LEAF,
+                        "test",
+                        parsed,
+                        false,
+                        tls,
+                        isTlsFirst,
+                        NO_TIMEOUTS,
+                        TIMEOUT_MILLIS,
+                        0,
+                        retries),
                 link -> add(dialled, new MinimalDialect(context, link, Authenticator.OPEN, tls != null, hop)));
         opened.add(dialler);
         return dialler;

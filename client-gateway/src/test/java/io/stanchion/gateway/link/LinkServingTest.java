@@ -1,7 +1,5 @@
 package io.stanchion.gateway.link;
 
-import java.util.Collections;
-import java.util.ArrayList;
 import static io.stanchion.gateway.link.LinkFixture.NO_TIMEOUTS;
 import static io.stanchion.gateway.link.LinkFixture.result;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -23,6 +21,8 @@ import io.stanchion.gateway.link.serving.ServedLink.State;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -217,7 +217,9 @@ class LinkServingTest {
         withRival.wire.say("LS+ " + DISCOVER);
         String inbox = withRival.read("LMSG " + DISCOVER).split(" ", -1)[2];
         withRival.read("LMSG " + DISCOVER);
-        assertThat(withRival.link.state()).as("a subscriber that does not answer").isEqualTo(State.SERVED);
+        assertThat(withRival.link.state())
+                .as("a subscriber that does not answer")
+                .isEqualTo(State.SERVED);
         withRival.wire.say("LMSG " + inbox + " 0", "");
         withRival.read("LS- " + DISCOVER);
         withRival.wire.say("LS- " + DISCOVER);

@@ -261,7 +261,9 @@ class LinkTest {
         link.execute(() -> link.tryCharge(halfOfBudget - 200_000));
         assertThat(greedy.roundTrip()).containsExactly("LS+ a");
 
-        greedy.say(IntStream.range(0, 20).mapToObj(i -> "LS+ " + i + ".x".repeat(200)).toArray(String[]::new));
+        greedy.say(IntStream.range(0, 20)
+                .mapToObj(i -> "LS+ " + i + ".x".repeat(200))
+                .toArray(String[]::new));
 
         assertThat(greedy.readToEnd()).containsExactly("-ERR 'Maximum Subscriptions Exceeded'");
         modest.say("LS+ b");

@@ -55,8 +55,8 @@ final class MinimalDialect implements Dialect {
             return;
         }
         hasSentConnect = true;
-        secure(() -> link.sendConnect(
-                context.newInfo().putCredentials(Objects.requireNonNull(link.url()).credentials())));
+        secure(() -> link.sendConnect(context.newInfo()
+                .putCredentials(Objects.requireNonNull(link.url()).credentials())));
     }
 
     @Override
@@ -70,8 +70,12 @@ final class MinimalDialect implements Dialect {
     private void establish(LinkJson other) {
         link.acceptPeerLimits(other);
         if (link.establish(Link.TRUSTED_OWNER, LinkIdentity.UNKNOWN)) {
-            LinkBinding binding =
-                    link.bind(context.accounts().global(), hop, hop == Hop.LEAF ? "spoke-" + link.id() : "", Login.ANONYMOUS, message -> true);
+            LinkBinding binding = link.bind(
+                    context.accounts().global(),
+                    hop,
+                    hop == Hop.LEAF ? "spoke-" + link.id() : "",
+                    Login.ANONYMOUS,
+                    message -> true);
             if (!link.isDialled()) { // both ends may be in one server, where interest would circle
                 binding.announce(InterestFilter.ALL);
             }

@@ -59,17 +59,28 @@ class LinkRequestsTest {
 
     @Test
     void shouldPutTheEpochIntoEveryKindOfRequest() {
-        UnsubscribeRequest end =
-                UnsubscribeRequest.newBuilder().setClientId("me").setSubject("orders").build();
+        UnsubscribeRequest end = UnsubscribeRequest.newBuilder()
+                .setClientId("me")
+                .setSubject("orders")
+                .build();
         stan.ask(PUB, PUBLISH, hub);
         stan.ask(DISCOVER, CONNECT, hub);
-        stan.ask(DISCOVER + ".pings", Ping.newBuilder().setConnId(PUBLISH.getConnId()).build(), hub);
+        stan.ask(
+                DISCOVER + ".pings",
+                Ping.newBuilder().setConnId(PUBLISH.getConnId()).build(),
+                hub);
         stan.ask(SUB, SUBSCRIBE, hub);
         stan.ask("_STAN.subclose.test-cluster", end, hub);
         stan.ask("_STAN.unsub.test-cluster", end, hub);
-        stan.ask("_STAN.close.test-cluster", CloseRequest.newBuilder().setClientId("me").build(), hub);
+        stan.ask(
+                "_STAN.close.test-cluster",
+                CloseRequest.newBuilder().setClientId("me").build(),
+                hub);
 
-        assertThat(stan.log.commands).extracting(CommandProto::getLinkEpoch).hasSize(6).containsOnly(7L);
+        assertThat(stan.log.commands)
+                .extracting(CommandProto::getLinkEpoch)
+                .hasSize(6)
+                .containsOnly(7L);
         assertThat(stan.log.publications).extracting(Publication::linkEpoch).containsExactly(7L);
     }
 
@@ -201,7 +212,9 @@ class LinkRequestsTest {
         hub.roundTrips.forEach(Runnable::run);
 
         assertThat(stan.log.last().hasStartDelivery()).isTrue();
-        assertThat(stan.log.last().getLinkEpoch()).as("any node may finish an applied request").isZero();
+        assertThat(stan.log.last().getLinkEpoch())
+                .as("any node may finish an applied request")
+                .isZero();
         assertThat(stan.log.answered).hasSize(1);
     }
 
@@ -284,7 +297,7 @@ class LinkRequestsTest {
         @Override
         public long addPendingBytes(long bytes) {
             pendingBytes += bytes;
- return pendingBytes;
+            return pendingBytes;
         }
 
         @Override
@@ -313,9 +326,7 @@ class LinkRequestsTest {
         }
 
         @Override
-        public void reserve(Subject inbox) {
-            
-        }
+        public void reserve(Subject inbox) {}
 
         @Override
         public String describe(boolean detailed) {

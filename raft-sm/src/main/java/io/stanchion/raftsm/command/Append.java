@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.raftsm.model.producer.LinkAssignments;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Records;
@@ -16,6 +15,7 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.producer.LinkAssignments;
 import io.stanchion.raftsm.model.producer.PublishFence;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.raftsm.effect.Effect.SessionOpened;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.record.SessionRecord;
@@ -8,6 +7,7 @@ import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.raftsm.budget.Charge;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.effect.Effect.SessionOpened;
 import io.stanchion.raftsm.model.producer.PublishFence;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;

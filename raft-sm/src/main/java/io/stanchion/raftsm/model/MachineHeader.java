@@ -1,10 +1,10 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.raftsm.model.producer.LinkAssignments;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.producer.LinkAssignments;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.StoredRow;

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.raftsm.model.producer.LinkAssignments;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.OwnLimitsProto;
@@ -20,6 +19,7 @@ import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.producer.LinkAssignments;
 import io.stanchion.raftsm.model.producer.ProducerState;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.ratis;
 
-import io.stanchion.raftsm.model.producer.LinkAssignment;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.command.Batch;
@@ -11,6 +10,7 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.Sessions;
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.view.StateQueries;
 import io.stanchion.raftsm.store.Checkpoint;

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.LinkSender;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;

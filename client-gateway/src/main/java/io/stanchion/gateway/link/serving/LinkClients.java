@@ -63,7 +63,8 @@ final class LinkClients implements LinkSender {
 
     @Override
     public String describe(boolean detailed) {
-        LinkJson json = new LinkJson().put("acc", attachment.accountLink.account().name());
+        LinkJson json =
+                new LinkJson().put("acc", attachment.accountLink.account().name());
         if (detailed) {
             json.put("host", link.link().ip())
                     .put("id", link.link().id())

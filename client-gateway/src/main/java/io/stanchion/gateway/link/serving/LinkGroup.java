@@ -33,7 +33,8 @@ public record LinkGroup(String name, boolean hasServingNode) {
         if (name.length() <= LENGTH_MAX) {
             return name;
         }
-        String hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+        String hash =
+                UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
         return name.substring(0, LENGTH_MAX - hash.length()) + hash;
     }
 }

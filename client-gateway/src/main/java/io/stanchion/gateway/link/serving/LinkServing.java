@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link.serving;
 
-import java.util.Locale;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.NodeFacts;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

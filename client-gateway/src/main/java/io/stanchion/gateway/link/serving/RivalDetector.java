@@ -77,7 +77,8 @@ final class RivalDetector {
         if (connects == null || !attachment.accountLink.hasAnnounced(connects)) {
             return false;
         }
-        if (!probes.computeIfAbsent(attachment, key -> new RivalProbe(link, account, connects)).poll()) {
+        if (!probes.computeIfAbsent(attachment, key -> new RivalProbe(link, account, connects))
+                .poll()) {
             ended.remove(attachment);
             return false;
         }
@@ -93,7 +94,9 @@ final class RivalDetector {
     }
 
     private void share() {
-        facts.set(NodeFacts.Topic.RIVAL, found.stream().map(attachment -> attachment.key).toList());
+        facts.set(
+                NodeFacts.Topic.RIVAL,
+                found.stream().map(attachment -> attachment.key).toList());
         Set<String> all = facts.ofAll(NodeFacts.Topic.RIVAL);
         if (!all.equals(known)) {
             known = all;

@@ -41,7 +41,9 @@ public record LinkIdentity(
     /** Makes a text of another server safe for the log. */
     public static String printable(String text) {
         StringBuilder safe = new StringBuilder();
-        text.codePoints().limit(NAME_LENGTH_MAX).forEach(c -> safe.appendCodePoint(Character.isISOControl(c) ? '?' : c));
+        text.codePoints()
+                .limit(NAME_LENGTH_MAX)
+                .forEach(c -> safe.appendCodePoint(Character.isISOControl(c) ? '?' : c));
         return safe.toString();
     }
 }

@@ -103,7 +103,10 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
         } else if (!acceptsTraffic && verb.needsLogin()) {
             fail(Violation.NOT_LOGGED_IN, verb + " before the end of the handshake", sink);
         } else if ((isComplete ? available - in.readableBytes() : available) > lineMaxBytes) {
-            fail(Violation.LINE_TOO_LONG, verb + " has more than " + lineMaxBytes + " bytes; see max_control_line", sink);
+            fail(
+                    Violation.LINE_TOO_LONG,
+                    verb + " has more than " + lineMaxBytes + " bytes; see max_control_line",
+                    sink);
         } else if (isComplete) {
             readOperation(verb, sink);
         }
@@ -142,7 +145,8 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
     private void readInterest(LinkVerb verb, LinkSink sink) {
         line.split(verb);
         boolean isPlus = verb == LinkVerb.LEAF_SUB || verb == LinkVerb.ROUTE_SUB;
-        boolean isOfSpoke = protocol == LinkProtocol.ROUTE && (verb == LinkVerb.LEAF_SUB || verb == LinkVerb.LEAF_UNSUB);
+        boolean isOfSpoke =
+                protocol == LinkProtocol.ROUTE && (verb == LinkVerb.LEAF_SUB || verb == LinkVerb.LEAF_UNSUB);
         boolean namesCluster = isOfSpoke && (isPlus || unsubscribeHasCluster);
         int patternAt = (namesCluster ? 1 : 0) + (protocol.namesAccount() ? 1 : 0);
         boolean hasQueue = line.count() == patternAt + (isPlus ? 3 : 2);
@@ -153,7 +157,8 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
         }
         Subject pattern = line.subject(patternAt);
         if (pattern.isPattern() && pattern.tokenCount() <= Subject.PATTERN_TOKENS_MAX) {
-            // Anything else is dropped. It comes from one client of the other server, and must not end the link for all.
+            // Anything else is dropped. It comes from one client of the other server, and must not end the link for
+            // all.
             Subject cluster = namesCluster ? line.subject(0) : UNNAMED_CLUSTER;
             sink.onInterest(new InterestLine(
                     isOfSpoke ? cluster : null,

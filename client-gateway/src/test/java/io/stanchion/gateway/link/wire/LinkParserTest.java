@@ -78,7 +78,8 @@ class LinkParserTest {
     @Test
     void shouldSkipAnOversizedMessageWithoutKeepingIt() {
         String input = "LMSG a 5000~" + "x".repeat(5000) + "~LMSG a 1~x~";
-        RecordedOperations read = new RecordedOperations(LinkProtocol.LEAF).loggedIn().read(bytes(input), 7);
+        RecordedOperations read =
+                new RecordedOperations(LinkProtocol.LEAF).loggedIn().read(bytes(input), 7);
         assertThat(read.operations).containsExactly("<oversized 5000>", lines("LMSG a 1~x~"));
         assertThat(read.carriedBytesMax).isLessThan(20);
     }

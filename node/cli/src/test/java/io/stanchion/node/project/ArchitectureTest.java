@@ -4,8 +4,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.lang.CompositeArchRule;
-import java.util.stream.Stream;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -17,6 +15,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.stanchion.gateway.security.tls.NativeCryptography;
@@ -25,6 +24,7 @@ import io.stanchion.proto.Recipient;
 import java.security.Security;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Who may know whom. The rules are those of ARCHITECTURE.md; this module sees every production class. */
 @AnalyzeClasses(packages = "io.stanchion", importOptions = ArchitectureTest.ProductionCode.class)
@@ -178,7 +178,9 @@ class ArchitectureTest {
             .resideInAPackage("io.stanchion.gateway.link.wire..")
             .should()
             .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
-                            "io.stanchion.gateway.link.wire..", "io.stanchion.gateway.wire..", "io.stanchion.gateway.core..")
+                            "io.stanchion.gateway.link.wire..",
+                            "io.stanchion.gateway.wire..",
+                            "io.stanchion.gateway.core..")
                     .or(JavaClass.Predicates.resideOutsideOfPackage("io.stanchion..")));
 
     @ArchTest

@@ -1,10 +1,10 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.node.monitor.page.NetworkPages;
 import io.stanchion.node.monitor.metrics.MetricsPage;
 import io.stanchion.node.monitor.page.AccountPages;
 import io.stanchion.node.monitor.page.AccountStatistics;
 import io.stanchion.node.monitor.page.ConnectionPages;
+import io.stanchion.node.monitor.page.NetworkPages;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.monitor.page.Page;

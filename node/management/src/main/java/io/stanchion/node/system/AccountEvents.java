@@ -1,12 +1,12 @@
 package io.stanchion.node.system;
 
-import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.status.AccountStatus;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.node.monitor.page.AccountStatistics.AccountStats;
 import io.stanchion.node.monitor.page.JsonRecords;
+import io.stanchion.node.monitor.page.NodeView;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

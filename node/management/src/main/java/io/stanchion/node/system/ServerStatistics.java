@@ -3,15 +3,14 @@ package io.stanchion.node.system;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
-import io.stanchion.gateway.link.status.NetworkStatus;
-import io.stanchion.gateway.link.wire.LinkProtocol;
-import io.stanchion.gateway.link.status.LinkTraffic;
-import io.stanchion.gateway.link.status.LinkStatus;
-import java.util.Iterator;
-import io.stanchion.node.monitor.page.NetworkPages;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.link.status.LinkStatus;
+import io.stanchion.gateway.link.status.LinkTraffic;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.node.monitor.page.JsonRecords;
+import io.stanchion.node.monitor.page.NetworkPages;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.monitor.page.ProcessStats;
@@ -19,6 +18,7 @@ import io.stanchion.node.monitor.page.Traffic;
 import io.stanchion.node.peer.PeerStatus;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /** The statistics that the node publishes every ten seconds, and in reply to the {@code PING} request that discovers servers. */
@@ -72,7 +72,11 @@ final class ServerStatistics implements SystemService {
                 gateway.staleConnections(),
                 routes,
                 gateways,
-                1 + routes.size() + gateways.stream().mapToInt(Gateway::inboundConnections).sum());
+                1
+                        + routes.size()
+                        + gateways.stream()
+                                .mapToInt(Gateway::inboundConnections)
+                                .sum());
     }
 
     /** Shows the connections to the other nodes as routes. Tools wait for an answer of each active server. */
@@ -89,7 +93,8 @@ final class ServerStatistics implements SystemService {
         }
         for (LinkStatus link : links) {
             LinkTraffic traffic = link.traffic();
-            routes.add(new Route(link.id(), link.identity().serverName(), sent(traffic), received(traffic), link.pendingBytes()));
+            routes.add(new Route(
+                    link.id(), link.identity().serverName(), sent(traffic), received(traffic), link.pendingBytes()));
         }
         return routes;
     }
@@ -100,7 +105,8 @@ final class ServerStatistics implements SystemService {
         for (LinkStatus outbound : links.stream().filter(LinkStatus::isDialled).toList()) {
             String cluster = outbound.identity().cluster();
             List<LinkTraffic> inbound = links.stream()
-                    .filter(link -> !link.isDialled() && link.identity().cluster().equals(cluster))
+                    .filter(link ->
+                            !link.isDialled() && link.identity().cluster().equals(cluster))
                     .map(LinkStatus::traffic)
                     .toList();
             Traffic received = received(inbound.stream().reduce(LinkTraffic.NONE, LinkTraffic::plus));

@@ -1,6 +1,5 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.raftsm.model.producer.LinkAssignment;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.DeadLetterStatsRecord;
 import io.stanchion.raftsm.budget.MemoryStatus;
@@ -11,6 +10,7 @@ import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.raftsm.model.view.ReplicaView;

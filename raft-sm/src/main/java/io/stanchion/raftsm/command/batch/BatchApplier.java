@@ -1,10 +1,10 @@
 package io.stanchion.raftsm.command.batch;
 
-import io.stanchion.proto.command.Refusal;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.Refusal;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.command.batch;
 
-import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
@@ -10,6 +9,7 @@ import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.raftsm.command.AppendChunk;
 import io.stanchion.raftsm.command.AppendLarge;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.ImportDurable;
 import io.stanchion.raftsm.command.ImportMessages;

@@ -1,12 +1,11 @@
 package io.stanchion.raftsm.command.batch;
 
-import io.stanchion.proto.command.DeleteChannelProto;
-import io.stanchion.raftsm.command.AssignLinks;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.CloseSubscriptionProto;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.DeleteChannelProto;
 import io.stanchion.proto.command.DeleteDurableProto;
 import io.stanchion.proto.command.HeartbeatProto;
 import io.stanchion.proto.command.OpenSessionProto;
@@ -19,6 +18,7 @@ import io.stanchion.raftsm.command.Ack;
 import io.stanchion.raftsm.command.Append;
 import io.stanchion.raftsm.command.AppendChunk;
 import io.stanchion.raftsm.command.AppendLarge;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;

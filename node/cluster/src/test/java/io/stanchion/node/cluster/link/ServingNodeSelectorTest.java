@@ -60,7 +60,8 @@ class ServingNodeSelectorTest {
         assertThat(leaderA.select(fewer, assignments, 0)).isEmpty();
         assertThat(leaderA.select(equal, assignments, 1)).isEmpty();
         assertThat(leaderA.select(fewer, assignments, 2)).isEmpty();
-        assertThat(leaderA.select(fewer, assignments, FEWER_LINKS_NANOS_MAX + 1)).isEmpty();
+        assertThat(leaderA.select(fewer, assignments, FEWER_LINKS_NANOS_MAX + 1))
+                .isEmpty();
         assertThat(leaderA.select(fewer, assignments, FEWER_LINKS_NANOS_MAX + 2))
                 .containsExactly(new AssignLinks("routes", "c", 1, 5));
     }

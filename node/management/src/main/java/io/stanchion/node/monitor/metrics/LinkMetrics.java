@@ -48,8 +48,14 @@ final class LinkMetrics {
         traffic("out_messages", "Messages to other servers", LinkTraffic::outMessages);
         traffic("out_bytes", "Bytes of these messages", LinkTraffic::outBytes);
         traffic("in_oversized_messages", "Skipped because of max_payload of this node", LinkTraffic::inOversized);
-        traffic("out_oversized_messages", "Skipped because of max_payload of the other server", LinkTraffic::outOversized);
-        counter("failed_handshakes", "Connections that have ended before they were established", LinkTotals::failedHandshakes);
+        traffic(
+                "out_oversized_messages",
+                "Skipped because of max_payload of the other server",
+                LinkTraffic::outOversized);
+        counter(
+                "failed_handshakes",
+                "Connections that have ended before they were established",
+                LinkTotals::failedHandshakes);
         counter("slow_consumers", "Links closed because the other server did not read", LinkTotals::slowConsumers);
         families.counter("stanchion_link_closed", "Established links that have ended", closed(), Long::doubleValue);
         families.gauge(
@@ -64,8 +70,8 @@ final class LinkMetrics {
         for (Labelled<LinkProtocol> kind : kinds) {
             network.totals(kind.item())
                     .closed()
-                    .forEach((reason, count) -> counts.add(
-                            new Labelled<>(kind.labels().add("reason", reason.name().toLowerCase(Locale.ROOT)), count)));
+                    .forEach((reason, count) -> counts.add(new Labelled<>(
+                            kind.labels().add("reason", reason.name().toLowerCase(Locale.ROOT)), count)));
         }
         return counts;
     }
@@ -75,25 +81,29 @@ final class LinkMetrics {
         for (LinkServiceStatus service : network.services()) {
             for (LinkServiceStatus.Remote remote : service.remotes()) {
                 String name = (remote.name() + " " + String.join(",", remote.urls())).strip();
-                remotes.add(
-                        new Labelled<>(MetricFamilies.labels("kind", kindOf(service.protocol()), "remote", name), remote));
+                remotes.add(new Labelled<>(
+                        MetricFamilies.labels("kind", kindOf(service.protocol()), "remote", name), remote));
             }
         }
         return remotes;
     }
 
     private void gauge(String name, String help, ToDoubleFunction<LinkTotals> value) {
-        families.gauge("stanchion_link_" + name, help, kinds, protocol -> value.applyAsDouble(network.totals(protocol)));
+        families.gauge(
+                "stanchion_link_" + name, help, kinds, protocol -> value.applyAsDouble(network.totals(protocol)));
     }
 
     private void ofLinks(String name, String help, ToDoubleFunction<LinkStatus> value) {
-        families.gauge("stanchion_link_" + name, help, kinds, protocol -> network.links(protocol).stream()
-                .mapToDouble(value)
-                .sum());
+        families.gauge(
+                "stanchion_link_" + name,
+                help,
+                kinds,
+                protocol -> network.links(protocol).stream().mapToDouble(value).sum());
     }
 
     private void counter(String name, String help, ToDoubleFunction<LinkTotals> value) {
-        families.counter("stanchion_link_" + name, help, kinds, protocol -> value.applyAsDouble(network.totals(protocol)));
+        families.counter(
+                "stanchion_link_" + name, help, kinds, protocol -> value.applyAsDouble(network.totals(protocol)));
     }
 
     private void traffic(String name, String help, ToDoubleFunction<LinkTraffic> value) {

@@ -1,7 +1,7 @@
 package io.stanchion.node.monitor.page;
 
-import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.connection.status.AccountStatus;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.node.monitor.page.Query.BadQueryException;
 import java.time.Instant;
 import java.time.InstantSource;

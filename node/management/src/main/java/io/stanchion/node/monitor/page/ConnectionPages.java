@@ -177,7 +177,9 @@ public final class ConnectionPages {
                 Uptime.print(idle(status, now)),
                 Usage.of(status),
                 login,
-                subjects.stream().map(interest -> shown(interest.subject(), node)).iterator(),
+                subjects.stream()
+                        .map(interest -> shown(interest.subject(), node))
+                        .iterator(),
                 details.stream().map(this::interest).iterator());
     }
 

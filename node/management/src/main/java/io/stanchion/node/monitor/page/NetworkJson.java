@@ -3,8 +3,8 @@ package io.stanchion.node.monitor.page;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.link.status.LinkStatus;
@@ -26,7 +26,12 @@ final class NetworkJson {
     private NetworkJson() {}
 
     /** @param oversizedMsgs not in nats-server, which ends a link at such a message */
-    record Messages(long inMsgs, long outMsgs, long inBytes, long outBytes, @JsonInclude(NON_DEFAULT) long oversizedMsgs) {
+    record Messages(
+            long inMsgs,
+            long outMsgs,
+            long inBytes,
+            long outBytes,
+            @JsonInclude(NON_DEFAULT) long oversizedMsgs) {
         static Messages of(LinkStatus link) {
             LinkTraffic traffic = link.traffic();
             return new Messages(
@@ -39,14 +44,27 @@ final class NetworkJson {
 
         static Messages of(PeerStatus peer) {
             return new Messages(
-                    peer.received().messages(), peer.sent().messages(), peer.received().bytes(), peer.sent().bytes(), 0);
+                    peer.received().messages(),
+                    peer.sent().messages(),
+                    peer.received().bytes(),
+                    peer.sent().bytes(),
+                    0);
         }
     }
 
-    record Times(Instant start, @Nullable Instant lastActivity, @Nullable String rtt, String uptime, @Nullable String idle) {
+    record Times(
+            Instant start,
+            @Nullable Instant lastActivity,
+            @Nullable String rtt,
+            String uptime,
+            @Nullable String idle) {
         static Times of(LinkStatus link, Instant now) {
             return new Times(
-                    link.start(), link.lastActivity(), rttOf(link), since(link.start(), now), since(link.lastActivity(), now));
+                    link.start(),
+                    link.lastActivity(),
+                    rttOf(link),
+                    since(link.start(), now),
+                    since(link.lastActivity(), now));
         }
 
         static @Nullable Times of(PeerStatus peer, Instant now) {
@@ -64,7 +82,8 @@ final class NetworkJson {
     }
 
     /** What the other server has announced. */
-    record Announced(long subscriptions, @JsonInclude(NON_EMPTY) Iterator<String> subscriptionsList) {}
+    record Announced(
+            long subscriptions, @JsonInclude(NON_EMPTY) Iterator<String> subscriptionsList) {}
 
     record Leafz(String serverId, Instant now, int leafnodes, Iterator<Leaf> leafs) {}
 

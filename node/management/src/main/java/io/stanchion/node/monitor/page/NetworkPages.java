@@ -149,7 +149,8 @@ public final class NetworkPages {
             if (cluster.test(name) && link.isDialled()) {
                 outbound.put(name, gateway(link, now, account, listsSubjects));
             } else if (cluster.test(name)) {
-                inbound.computeIfAbsent(name, first -> new ArrayList<>()).add(gateway(link, now, account, listsSubjects));
+                inbound.computeIfAbsent(name, first -> new ArrayList<>())
+                        .add(gateway(link, now, account, listsSubjects));
             }
         }
         Optional<LinkServiceStatus> own = network.service(LinkProtocol.SUPER_CLUSTER);
@@ -190,7 +191,9 @@ public final class NetworkPages {
                 interest.account(),
                 "Interest-Only",
                 interest.count(),
-                interest.patterns().get().stream().filter(each -> each.indexOf(' ') >= 0).count(),
+                interest.patterns().get().stream()
+                        .filter(each -> each.indexOf(' ') >= 0)
+                        .count(),
                 subjects(List.of(interest), listsSubjects));
     }
 

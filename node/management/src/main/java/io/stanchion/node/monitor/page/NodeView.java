@@ -1,11 +1,11 @@
 package io.stanchion.node.monitor.page;
 
-import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;

@@ -3,25 +3,25 @@ package io.stanchion.node.monitor.page;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
-import io.stanchion.gateway.link.status.NetworkStatus;
-import io.stanchion.gateway.link.wire.LinkProtocol;
-import io.stanchion.gateway.link.status.LinkServiceStatus;
-import io.stanchion.gateway.link.status.LinkTotals;
-import io.stanchion.gateway.link.status.LinkTraffic;
-import java.util.Objects;
-import java.util.function.ToLongFunction;
-import io.stanchion.gateway.security.Authenticator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.link.status.LinkTotals;
+import io.stanchion.gateway.link.status.LinkTraffic;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.WebSocketConfig;
+import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.HandshakeRules;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of the pages of {@link ServerPages}, for {@link JsonRecords}. Timeouts and intervals are in nanoseconds, or in seconds as a double. */
@@ -146,7 +146,8 @@ final class ServerJson {
         static LinkSecurity of(LinkServiceStatus service) {
             TlsSettings tls = Objects.requireNonNullElse(service.tls(), TlsSettings.OFF);
             return new LinkSecurity(
-                    (service.authTimeoutMillis() > 0 ? service.authTimeoutMillis() : Authenticator.TIMEOUT_MILLIS) / 1000.0,
+                    (service.authTimeoutMillis() > 0 ? service.authTimeoutMillis() : Authenticator.TIMEOUT_MILLIS)
+                            / 1000.0,
                     tls.timeoutMillis() / 1000.0,
                     tls.isOn(),
                     tls.isOn() && tls.clientCertificate() != TlsSettings.ClientCertificate.NONE);
@@ -160,7 +161,10 @@ final class ServerJson {
             boolean isLeaf = service.protocol() == LinkProtocol.LEAF;
             return service.remotes().stream()
                     .map(remote -> new Remote(
-                            isLeaf ? "" : remote.name(), isLeaf ? remote.name() : "", remote.urls(), remote.isConnected()))
+                            isLeaf ? "" : remote.name(),
+                            isLeaf ? remote.name() : "",
+                            remote.urls(),
+                            remote.isConnected()))
                     .toList();
         }
     }

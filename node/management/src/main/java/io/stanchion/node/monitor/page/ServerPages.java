@@ -1,15 +1,10 @@
 package io.stanchion.node.monitor.page;
 
-import io.stanchion.gateway.link.status.NetworkStatus;
-import io.stanchion.gateway.link.wire.LinkProtocol;
-import io.stanchion.gateway.link.status.LinkServiceStatus;
-import io.stanchion.node.monitor.page.ServerJson.Links;
-import io.stanchion.node.monitor.page.ServerJson.Section;
-import io.stanchion.node.monitor.page.ServerJson.LinkSecurity;
-import io.stanchion.node.monitor.page.ServerJson.Remote;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -23,8 +18,12 @@ import io.stanchion.node.monitor.page.ServerJson.Features;
 import io.stanchion.node.monitor.page.ServerJson.Identity;
 import io.stanchion.node.monitor.page.ServerJson.Jsz;
 import io.stanchion.node.monitor.page.ServerJson.Limits;
+import io.stanchion.node.monitor.page.ServerJson.LinkSecurity;
+import io.stanchion.node.monitor.page.ServerJson.Links;
 import io.stanchion.node.monitor.page.ServerJson.Off;
+import io.stanchion.node.monitor.page.ServerJson.Remote;
 import io.stanchion.node.monitor.page.ServerJson.Resources;
+import io.stanchion.node.monitor.page.ServerJson.Section;
 import io.stanchion.node.monitor.page.ServerJson.Tls;
 import io.stanchion.node.monitor.page.ServerJson.Varz;
 import io.stanchion.node.monitor.page.ServerJson.WebSocket;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The pages of nats-server about the server itself. */
 public final class ServerPages {
@@ -189,7 +189,8 @@ public final class ServerPages {
                     : new Off();
         }
         routes.remotes().forEach(remote -> urls.addAll(remote.urls()));
-        return new Cluster(routes.name(), routes.host(), routes.port(), LinkSecurity.of(routes), urls, Remote.of(routes));
+        return new Cluster(
+                routes.name(), routes.host(), routes.port(), LinkSecurity.of(routes), urls, Remote.of(routes));
     }
 
     public Page jetStream() {

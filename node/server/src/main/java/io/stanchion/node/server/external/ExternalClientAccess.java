@@ -1,6 +1,5 @@
 package io.stanchion.node.server.external;
 
-import io.stanchion.node.task.DoublingTimeout;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.stan.StanService;
@@ -11,6 +10,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.node.raft.RaftNode;
+import io.stanchion.node.task.DoublingTimeout;
 import io.stanchion.node.task.PeriodicTask;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
