@@ -36,6 +36,10 @@ public final class NodeFacts {
         GATEWAY_URL,
         /** The ID and the {@code host:port} of each server to which the node has a route. */
         ROUTED_SERVER,
+        /** How many links the node has to hubs, to route peers and to each other cluster. */
+        LINK_REACH,
+        /** The clients behind links for which the node has found another streaming server with our cluster ID. */
+        RIVAL,
         /** The other clusters that the node knows. */
         REMOTE_CLUSTER
     }
