@@ -12,6 +12,12 @@ import io.stanchion.gateway.security.Authenticator;
 public record LinkTimeouts(long loginMillis, long pingIntervalMillis, int pingsMax, long writeDeadlineMillis) {
     public static final LinkTimeouts DEFAULT = new LinkTimeouts(0, 0, 0, 0);
 
+    /** @param ofClientsMillis the ping interval that applies if none is set here */
+    public LinkTimeouts withPingAtMost(long maxMillis, long ofClientsMillis) {
+        long wanted = pingIntervalMillis > 0 ? pingIntervalMillis : ofClientsMillis;
+        return new LinkTimeouts(loginMillis, Math.min(wanted, maxMillis), pingsMax, writeDeadlineMillis);
+    }
+
     long effectiveLoginMillis() {
         return loginMillis > 0 ? loginMillis : Authenticator.TIMEOUT_MILLIS;
     }

@@ -27,13 +27,7 @@ record RouteSettings(
      * @throws IOException with one line that names the setting
      */
     static RouteSettings load(RouteConfig config, long serverPingMillis) throws IOException {
-        LinkTimeouts given = config.timeouts();
-        long pingMillis = given.pingIntervalMillis() == 0 ? serverPingMillis : given.pingIntervalMillis();
-        LinkTimeouts timeouts = new LinkTimeouts(
-                given.loginMillis(),
-                Math.min(pingMillis, RouteConfig.PING_INTERVAL_MAX_MILLIS),
-                given.pingsMax(),
-                given.writeDeadlineMillis());
+        LinkTimeouts timeouts = config.timeouts().withPingAtMost(RouteConfig.PING_INTERVAL_MAX_MILLIS, serverPingMillis);
         Authenticator authenticator = config.user().isEmpty()
                 ? Authenticator.OPEN
                 : new Authenticator(

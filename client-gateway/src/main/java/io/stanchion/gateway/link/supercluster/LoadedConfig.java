@@ -39,7 +39,7 @@ final class LoadedConfig {
      */
     LoadedConfig(SuperClusterConfig config, long serverPingMillis) throws IOException {
         this.config = config;
-        this.timeouts = withLimitedPing(config.timeouts(), serverPingMillis);
+        this.timeouts = config.timeouts().withPingAtMost(SuperClusterConfig.PING_INTERVAL_MAX_MILLIS, serverPingMillis);
         Password password = Password.of(config.password());
         this.authenticator = config.user().isEmpty()
                 ? Authenticator.OPEN
@@ -54,15 +54,6 @@ final class LoadedConfig {
                 remotes.put(remote.name(), new Remote(remote.urls(), chosen));
             }
         }
-    }
-
-    private static LinkTimeouts withLimitedPing(LinkTimeouts timeouts, long serverPingMillis) {
-        long wanted = timeouts.pingIntervalMillis() == 0 ? serverPingMillis : timeouts.pingIntervalMillis();
-        return new LinkTimeouts(
-                timeouts.loginMillis(),
-                Math.min(wanted, SuperClusterConfig.PING_INTERVAL_MAX_MILLIS),
-                timeouts.pingsMax(),
-                timeouts.writeDeadlineMillis());
     }
 
     SuperClusterConfig config() {

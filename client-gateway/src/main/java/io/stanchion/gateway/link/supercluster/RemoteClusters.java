@@ -6,7 +6,6 @@ import io.stanchion.gateway.link.status.LinkServiceStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +27,7 @@ final class RemoteClusters {
     /** Concurrent for {@link #status}. */
     private final Map<String, RemoteCluster> byName = new ConcurrentSkipListMap<>();
 
-    private volatile boolean isClosed;
+    private boolean isClosed;
     private boolean hasReportedLimit;
 
     RemoteClusters(LinkContext context, LocalCluster local) {
@@ -194,14 +193,10 @@ final class RemoteClusters {
     }
 
     private void execute(Runnable task) {
-        try {
-            context.control().execute(() -> {
-                if (!isClosed) {
-                    task.run();
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            isClosed = true; // the node has stopped
-        }
+        context.execute(() -> {
+            if (!isClosed) {
+                task.run();
+            }
+        });
     }
 }
