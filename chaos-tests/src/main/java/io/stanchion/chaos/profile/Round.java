@@ -1,5 +1,6 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.nemesis.model.FaultLog;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -75,6 +76,9 @@ final class Round {
                 for (NodeProcess node : cluster.nodes()) {
                     keepLog(node);
                 }
+                if (cluster.isLinked()) {
+                    Files.writeString(settings.directory().resolve("nats-server.log"), cluster.linked().server().log());
+                }
             }
             return runCheckers(findings.isEmpty() ? readStores(cluster) : List.of());
         } finally {
@@ -110,7 +114,7 @@ final class Round {
                             what -> history.append(
                                     history.event(Phase.INFO, Action.FAULT, 0).withNote(what))));
             cluster.awaitReady(settings.readyMax());
-            history.append(history.event(Phase.INFO, Action.FAULT, 0).withNote(Pauses.HEALED));
+            history.append(history.event(Phase.INFO, Action.FAULT, 0).withNote(FaultLog.HEALED));
             pass(BETWEEN_FAULTS);
         } while (System.nanoTime() - end < 0);
         sample(cluster, history);
@@ -123,7 +127,8 @@ final class Round {
             clients.add(ClientProcess.start(new ClientPlan(
                     i,
                     cluster.clusterId(),
-                    cluster.urlsFrom(preferred),
+                    cluster.isLinked() ? List.of(cluster.linked().server().url()) : cluster.urlsFrom(preferred),
+ cluster.isLinked(),
                     settings.directory().resolve("client-" + i + History.SUFFIX),
                     random.nextLong(),
                     settings.perSecond() / ClientPlan.PROCESSES,

@@ -45,14 +45,16 @@ public final class ReferenceServer implements AutoCloseable {
     private final Version version;
     private final String name;
     private final int port = LoopbackPorts.free(2);
-    private final Path file = Files.createTempFile("reference-server-", ".conf");
-    private final Path log = Files.createTempFile("reference-server-", ".log");
+    private final Path file;
+    private final Path log;
     private Process process;
     private int logBeforeStartChars;
 
     private ReferenceServer(Version version, String name, String configuration) throws IOException {
         this.version = version;
         this.name = name;
+        this.file = Files.createTempFile(name + "-", ".conf");
+        this.log = Files.createTempFile(name + "-", ".log");
         configure(configuration);
         process = launch();
     }
