@@ -172,6 +172,11 @@ final class TestCluster implements AutoCloseable {
         node.start(configuration -> topSettings.apply(nodes.indexOf(node)) + configuration);
     }
 
+    /** Why nodes have ended by themselves. */
+    List<String> faults() {
+        return List.copyOf(faults);
+    }
+
     String clusterId() {
         return clusterName();
     }
