@@ -1,9 +1,9 @@
 package io.stanchion.chaos.checker;
 
+import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
-import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import java.util.ArrayList;
@@ -42,6 +42,7 @@ final class LinkOutages {
     }
 
     boolean cover(Event event) {
-        return outages.stream().anyMatch(outage -> event.nanos() >= outage.fromNanos && event.nanos() <= outage.toNanos);
+        return outages.stream()
+                .anyMatch(outage -> event.nanos() >= outage.fromNanos && event.nanos() <= outage.toNanos);
     }
 }

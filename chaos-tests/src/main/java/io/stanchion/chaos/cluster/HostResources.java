@@ -48,7 +48,9 @@ final class HostResources implements AutoCloseable {
         if (needs.has(ClusterRequirements.Part.LIBC)) {
             libc = LibcInterposer.create(plan);
         }
-        linked = needs.linkRole().map(role -> LinkedServer.start(role, plan.nodes())).orElse(null);
+        linked = needs.linkRole()
+                .map(role -> LinkedServer.start(role, plan.nodes()))
+                .orElse(null);
     }
 
     ClusterPlan plan() {

@@ -63,7 +63,8 @@ final class Leftovers {
     private static boolean isServerOfDeadRun(ProcessHandle process) {
         List<String> arguments = List.of(process.info().arguments().orElse(new String[0]));
         boolean isNatsServer = process.info().command().orElse("").endsWith("/nats-server");
-        return (isNatsServer || arguments.contains("-cluster_node_id")) && arguments.stream().anyMatch(Leftovers::isDead);
+        return (isNatsServer || arguments.contains("-cluster_node_id"))
+                && arguments.stream().anyMatch(Leftovers::isDead);
     }
 
     private static List<String> deadMounts() {

@@ -1,12 +1,12 @@
 package io.stanchion.chaos.cluster;
 
 import io.stanchion.chaos.cluster.ClusterRequirements.Part;
-import java.time.Duration;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.TcpProxy;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,8 @@ public final class LinkedServer implements AutoCloseable {
         return switch (role) {
             case HUB -> "leafnodes { " + listen + " }\n";
             case SPOKE -> "leafnodes { remotes: [{ url: " + urlOf(node.id()) + " }], " + PINGS + " }\n";
-            case ROUTE -> "cluster { name: chaos, nats_routes: true, routes: [" + urlOf(node.id()) + "], " + listen + " }\n";
+            case ROUTE ->
+                "cluster { name: chaos, nats_routes: true, routes: [" + urlOf(node.id()) + "], " + listen + " }\n";
         };
     }
 

@@ -1,8 +1,5 @@
 package io.stanchion.chaos.cluster;
 
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
 import io.stanchion.node.cli.command.ClusterCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -135,9 +135,13 @@ public final class ProcessCluster implements AutoCloseable {
             return states.size() == linked().linkCount() && Collections.frequency(states.values(), SERVED) == 1;
         });
         if (!isServed) {
-            throw new NodeException("expected " + linked().linkCount() + " links, one of them served, but found " + states.values());
+            throw new NodeException(
+                    "expected " + linked().linkCount() + " links, one of them served, but found " + states.values());
         }
-        return nodes.stream().filter(node -> SERVED.equals(states.get(node))).findFirst().orElseThrow();
+        return nodes.stream()
+                .filter(node -> SERVED.equals(states.get(node)))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Whether the nodes are a fault-tolerance group on one data directory. */

@@ -82,7 +82,8 @@ record LinkFault(String name, ClusterRequirements requirements, List<Outage> out
 
     /** Every streaming service answers an empty connect request, and opens no session for it. */
     private static void awaitAnswer(ProcessCluster cluster) throws IOException, InterruptedException {
-        Connection probe = Connections.open("probe", List.of(cluster.linked().server().url()));
+        Connection probe =
+                Connections.open("probe", List.of(cluster.linked().server().url()));
         try {
             String discover = "_STAN.discover." + cluster.clusterId();
             if (!Await.tryUntil(LinkedServer.RECOVERY_LIMIT, () -> isAnswered(probe, discover))) {

@@ -88,7 +88,8 @@ public final class Chaos implements Callable<Integer> {
     @Option(
             names = "--time",
             paramLabel = "S",
-            description = "Seconds of each round (soak and links: 6, ft and one: 20), or of the whole run (long: 7200).")
+            description =
+                    "Seconds of each round (soak and links: 6, ft and one: 20), or of the whole run (long: 7200).")
     private long seconds;
 
     @Option(names = "--tls", description = "For profile one: mutual TLS between the nodes.")

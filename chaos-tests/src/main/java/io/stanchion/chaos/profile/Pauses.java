@@ -1,10 +1,10 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.model.FaultLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,5 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.chaos.nemesis.model.FaultLog;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -18,6 +17,7 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.ClientProcess;
@@ -77,7 +77,9 @@ final class Round {
                     keepLog(node);
                 }
                 if (cluster.isLinked()) {
-                    Files.writeString(settings.directory().resolve("nats-server.log"), cluster.linked().server().log());
+                    Files.writeString(
+                            settings.directory().resolve("nats-server.log"),
+                            cluster.linked().server().log());
                 }
             }
             return runCheckers(findings.isEmpty() ? readStores(cluster) : List.of());
@@ -128,7 +130,7 @@ final class Round {
                     i,
                     cluster.clusterId(),
                     cluster.isLinked() ? List.of(cluster.linked().server().url()) : cluster.urlsFrom(preferred),
- cluster.isLinked(),
+                    cluster.isLinked(),
                     settings.directory().resolve("client-" + i + History.SUFFIX),
                     random.nextLong(),
                     settings.perSecond() / ClientPlan.PROCESSES,

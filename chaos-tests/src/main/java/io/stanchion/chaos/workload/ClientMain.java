@@ -96,7 +96,8 @@ public final class ClientMain {
             publishing.join();
             Await.tryUntil(
                     SETTLE_LIMIT,
-                    () -> !churn.isAlive() && !subscriberChange.isAlive()
+                    () -> !churn.isAlive()
+                            && !subscriberChange.isAlive()
                             && publishers.stream().allMatch(ChaosPublisher::isSettled)
                             && (misbehavingClient == null || misbehavingClient.isSettled()));
             System.out.println("stopped");
@@ -165,14 +166,16 @@ public final class ClientMain {
         if (subscriberChange.isAlive()) {
             return;
         }
-        subscriberChange = new Thread(() -> {
-            try {
-                nextTransientSubscriber(current, round);
-            } catch (InterruptedException e) { // only the library interrupts, after a timeout
-                transientSubscriber = null;
-                generation++;
-            }
-        }, "transient-subscriber");
+        subscriberChange = new Thread(
+                () -> {
+                    try {
+                        nextTransientSubscriber(current, round);
+                    } catch (InterruptedException e) { // only the library interrupts, after a timeout
+                        transientSubscriber = null;
+                        generation++;
+                    }
+                },
+                "transient-subscriber");
         subscriberChange.setDaemon(true);
         subscriberChange.start();
     }

@@ -65,7 +65,7 @@ public record ClientPlan(
                 args[1],
                 List.of(args[2].split(",", -1)),
                 Boolean.parseBoolean(args[3]),
-Path.of(args[4]),
+                Path.of(args[4]),
                 Long.parseLong(args[5]),
                 Integer.parseInt(args[6]),
                 Integer.parseInt(args[7]));

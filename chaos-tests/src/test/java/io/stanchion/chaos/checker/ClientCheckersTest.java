@@ -1,11 +1,11 @@
 package io.stanchion.chaos.checker;
 
-import io.stanchion.chaos.nemesis.model.FaultLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.workload.SubscriberPlan;
 import io.stanchion.proto.StanErrors;
@@ -234,10 +234,13 @@ class ClientCheckersTest {
     @Test
     void shouldForgiveATimeoutBehindALinkOnlyIfTheRequestWasSentDuringAnOutage() {
         List<Event> events = checkerInputFixture.events;
-        events.add(CheckerInputFixture.event(12, Phase.INFO, Action.FAULT, 0, "").withNote("cut the link of a"));
+        events.add(
+                CheckerInputFixture.event(12, Phase.INFO, Action.FAULT, 0, "").withNote("cut the link of a"));
         events.add(CheckerInputFixture.publish(13, Phase.INVOKE, 11));
-        events.add(CheckerInputFixture.event(14, Phase.INFO, Action.FAULT, 0, "").withNote(FaultLog.LINKS_SERVED));
-        events.add(CheckerInputFixture.event(15, Phase.INFO, Action.FAULT, 0, "").withNote(FaultLog.HEALED));
+        events.add(
+                CheckerInputFixture.event(14, Phase.INFO, Action.FAULT, 0, "").withNote(FaultLog.LINKS_SERVED));
+        events.add(
+                CheckerInputFixture.event(15, Phase.INFO, Action.FAULT, 0, "").withNote(FaultLog.HEALED));
         events.add(CheckerInputFixture.publish(17, Phase.INFO, 11).withNote("timeout"));
         assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(1);
 

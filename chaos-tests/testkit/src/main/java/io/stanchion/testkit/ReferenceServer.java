@@ -74,8 +74,8 @@ public final class ReferenceServer implements AutoCloseable {
 
     /** Replaces the configuration file. The server reads it at its next {@link #restart} or {@link #reload}. */
     public void configure(String configuration) throws IOException {
-        boolean needsStreamingId =
-                version == Version.V2_9 && !STREAMING_BLOCK.matcher(configuration).find();
+        boolean needsStreamingId = version == Version.V2_9
+                && !STREAMING_BLOCK.matcher(configuration).find();
         Files.writeString(file, """
                 server_name: "%s"
                 listen: "127.0.0.1:%d"
@@ -166,7 +166,10 @@ public final class ReferenceServer implements AutoCloseable {
     }
 
     private void signal(String signal) throws IOException, InterruptedException {
-        if (new ProcessBuilder("kill", "-" + signal, Long.toString(pid())).start().waitFor() != 0) {
+        if (new ProcessBuilder("kill", "-" + signal, Long.toString(pid()))
+                        .start()
+                        .waitFor()
+                != 0) {
             throw new IOException("cannot send SIG" + signal + " to NATS server " + name + ":\n" + log());
         }
     }

@@ -25,7 +25,7 @@ class ReferenceServerTest {
     @EnumSource(Version.class)
     void shouldShowWhyAServerDoesNotStart(Version version) {
         assertThatIOException()
-                .isThrownBy(() -> ReferenceServer.start(version, "reference", "no_such_key: 1"))
-                .withMessageContaining("no_such_key");
+                .isThrownBy(() -> ReferenceServer.start(version, "reference", "include missing.conf"))
+                .withMessageContaining("missing.conf");
     }
 }

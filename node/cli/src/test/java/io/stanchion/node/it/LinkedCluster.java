@@ -110,7 +110,9 @@ final class LinkedCluster implements AutoCloseable {
     }
 
     static List<Integer> freePorts(int count) {
-        return IntStream.range(0, count).mapToObj(index -> LoopbackPorts.free(1)).toList();
+        return IntStream.range(0, count)
+                .mapToObj(index -> LoopbackPorts.free(1))
+                .toList();
     }
 
     static String listen(int port) {

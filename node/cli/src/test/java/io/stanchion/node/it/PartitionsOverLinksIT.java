@@ -107,8 +107,12 @@ class PartitionsOverLinksIT {
         TestNode orders = startOrders(link, 1).awaitLeader();
 
         TestCluster overlapping = TestCluster.unstarted(1);
-        overlapping.nodes().get(0).start(text -> link.reversed().settings("bills", billsPorts.get(0), "orders", ordersPorts)
-                + text.replace("streaming {", "streaming {\npartitioning: true\n" + list("bills", "orders.us")));
+        overlapping
+                .nodes()
+                .get(0)
+                .start(text -> link.reversed().settings("bills", billsPorts.get(0), "orders", ordersPorts)
+                        + text.replace(
+                                "streaming {", "streaming {\npartitioning: true\n" + list("bills", "orders.us")));
         await().until(() -> !overlapping.faults().isEmpty());
 
         assertThatThrownBy(overlapping::close).hasMessageContaining("channel \"orders.us\" causes conflict");
@@ -140,17 +144,20 @@ class PartitionsOverLinksIT {
                   { user: limited, password: p, permissions: { channels: { publish: "orders.>", subscribe: "orders.>" } } }
                 ] }
                 """;
-        TestNode orders = start(index -> users + Link.SPOKE.settings("", 0, "", billsPorts), 1, "orders.>").awaitLeader();
+        TestNode orders = start(index -> users + Link.SPOKE.settings("", 0, "", billsPorts), 1, "orders.>")
+                .awaitLeader();
         TestNode bills = startBills(Link.SPOKE, "bills");
         awaitOwnerOf("bills", orders);
         StreamingConnection limited = open("nats://limited:p@127.0.0.1:" + orders.clientPort(), "limited");
 
-        assertThatThrownBy(() -> subscribe(limited, "bills", new Received(), options().subscriptionTimeout(Duration.ofSeconds(2))))
+        assertThatThrownBy(() -> subscribe(
+                        limited, "bills", new Received(), options().subscriptionTimeout(Duration.ofSeconds(2))))
                 .isInstanceOf(IOException.class);
         Thread.interrupted(); // the library interrupts its caller at a timeout
         publish(limited, "orders.de", "permitted");
         publish(open(orders, "marker"), "bills", "marker");
-        assertThat(bills.page("/streaming/serverz").path("subscriptions").asInt(-1)).isZero();
+        assertThat(bills.page("/streaming/serverz").path("subscriptions").asInt(-1))
+                .isZero();
     }
 
     private TestCluster startOrders(Link link, int size) throws IOException {

@@ -42,12 +42,16 @@ class StreamingBehindLinksIT {
                     publish(session, CHANNEL, text);
                     Received received = new Received();
                     Subscription durable = subscribe(
-                            session, CHANNEL, received, options().durableName("d").deliverAllAvailable().manualAcks());
+                            session,
+                            CHANNEL,
+                            received,
+                            options().durableName("d").deliverAllAvailable().manualAcks());
                     received.awaitTexts(text);
                     received.ackAll();
                     durable.close();
                 }
-                await().until(() -> leader.page("/streaming/serverz").path("clients").asInt(-1) == 0);
+                await().until(() ->
+                        leader.page("/streaming/serverz").path("clients").asInt(-1) == 0);
             }
             assertThat(leader.storedMessages()).isEqualTo(2);
         }
@@ -70,7 +74,8 @@ class StreamingBehindLinksIT {
             publisher.awaitAcks();
 
             assertStoredInOrder(session, count);
-            await().untilAsserted(() -> assertThat(copies).extracting(AtomicInteger::get).containsOnly(count + 1));
+            await().untilAsserted(() ->
+                    assertThat(copies).extracting(AtomicInteger::get).containsOnly(count + 1));
         }
     }
 
@@ -122,7 +127,9 @@ class StreamingBehindLinksIT {
         subscribe(session, CHANNEL, stored, options().deliverAllAvailable().ackWait(TIMEOUT));
         stored.awaitCount(count + 1);
         assertThat(stored.texts())
-                .isEqualTo(IntStream.rangeClosed(0, count).mapToObj(Integer::toString).toList());
+                .isEqualTo(IntStream.rangeClosed(0, count)
+                        .mapToObj(Integer::toString)
+                        .toList());
     }
 
     /** Publishes the numbers from 0 without waiting for each acknowledgement. */

@@ -130,8 +130,9 @@ final class TestCluster implements AutoCloseable {
                 .limit(size)
                 .map(i -> "\"" + idOf(i) + "=127.0.0.1:" + ports.get(i).peer() + "\"")
                 .collect(Collectors.joining(", ", "[", "]"));
-        boolean needsSecret = LOGINS.matcher(topSettings.apply(0) + streamingSettings).find()
-                && !clusterSettings.toString().contains("secret");
+        boolean needsSecret =
+                LOGINS.matcher(topSettings.apply(0) + streamingSettings).find()
+                        && !clusterSettings.toString().contains("secret");
         List<TestNode> nodes = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             List<String> settings = new ArrayList<>(streamingSettings);
