@@ -100,7 +100,7 @@ class StreamingBehindLinksIT {
             linked.open("during-the-election").close();
             publisher.awaitAcks();
 
-            await().until(() -> live.sequences().stream().distinct().count() == 2 * batch);
+            await().until(() -> live.sequences().stream().distinct().count() == 2L * batch);
             assertStoredInOrder(session, 2 * batch);
             assertThat(linked.awaitServingNode()).isSameAs(serving);
             assertThat(linked.lost()).isEmpty();
