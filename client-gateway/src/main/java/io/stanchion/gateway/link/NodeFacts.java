@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link;
 
+import io.stanchion.gateway.core.Registration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -80,7 +81,7 @@ public final class NodeFacts {
      *
      * @param onChange runs on a thread of the mesh, and must not block
      */
-    public AutoCloseable listen(Topic topic, Runnable onChange) {
+    public Registration listen(Topic topic, Runnable onChange) {
         Listener listener = new Listener(topic, onChange);
         listeners.add(listener);
         return () -> listeners.remove(listener);
