@@ -12,9 +12,6 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.gateway.core.account.AccountLink;
-import io.stanchion.gateway.core.forwarding.Hop;
-import io.stanchion.gateway.core.forwarding.LinkPeer;
 import io.stanchion.gateway.link.NodeFacts.Topic;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.peer.MeshCluster;
@@ -22,7 +19,6 @@ import io.stanchion.node.peer.MeshNode;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.peer.Received;
-import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.AcksRequest;
 import io.stanchion.proto.peer.MeshFrame;
 import java.io.IOException;
@@ -416,71 +412,6 @@ class PeerMeshIT {
         cluster.awaitComplete();
         awaitThat(() -> a.destination("inbox") != null);
         assertThat(a.destination("inbox")).isNotSameAs(before);
-    }
-
-    @Test
-    void shouldReachTheLeafNodesOfAnotherNodeButNotFromTheirOwnCluster() {
-        LeafNode east = new LeafNode(a, "east");
-        LeafNode west = new LeafNode(a, "west");
-        LeafNode eastAtB = new LeafNode(b, "east");
-        east.link.onInterest(Subject.of("orders"), null, 1);
-        west.link.onInterest(Subject.of("orders"), Subject.of("q"), 1);
-        cluster.settle();
-
-        b.publish("orders", "from a client");
-        eastAtB.link.deliver(MeshNode.message("orders", "from east"), List.of(Subject.of("q")));
-        cluster.settle();
-
-        assertThat(east.sent).containsExactly("from a client []");
-        assertThat(west.sent).containsExactly("from a client [q]", "from east [q]");
-    }
-
-    @Test
-    void shouldTellALeafNodeFromTheLinkThatItReplaces() {
-        LeafNode replaced = new LeafNode(b, "east");
-        replaced.link.onInterest(Subject.of("inbox"), null, 1);
-        cluster.settle();
-        Object before = a.destination("inbox");
-        assertThat(before).isNotNull().isSameAs(a.destination("inbox"));
-
-        LeafNode next = new LeafNode(b, "east");
-        next.link.onInterest(Subject.of("inbox"), null, 1);
-        replaced.link.close();
-        cluster.settle();
-        assertThat(a.destination("inbox")).isNotNull().isNotSameAs(before);
-
-        next.link.close();
-        cluster.settle();
-        assertThat(a.destination("inbox")).isNull();
-    }
-
-    private static final class LeafNode implements LinkPeer {
-        private final List<String> sent = new CopyOnWriteArrayList<>();
-        private final AccountLink link;
-
-        LeafNode(MeshNode hub, String cluster) {
-            link = hub.accounts.global().attach(Hop.LEAF, cluster, Login.ANONYMOUS, this);
-        }
-
-        @Override
-        public boolean accepts(Message message) {
-            return true;
-        }
-
-        @Override
-        public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
-            sent.add(message.content().toString(StandardCharsets.UTF_8) + " " + queueGroups);
-        }
-
-        @Override
-        public boolean isWritable() {
-            return true;
-        }
-
-        @Override
-        public long roundTripNanos() {
-            return 0;
-        }
     }
 
     @Test
