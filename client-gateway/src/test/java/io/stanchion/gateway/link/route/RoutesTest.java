@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.stanchion.gateway.link.Resources;
+import io.stanchion.gateway.link.Traffic;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
-import io.stanchion.node.monitor.page.ServerJson.Resources;
-import io.stanchion.node.monitor.page.Traffic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
