@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 
 /** The other end of one link, whose lines the test writes. In its lines, an apostrophe stands for a quotation mark. */
 final class ScriptedServer implements AutoCloseable {
+    private static final int PINGS_MAX = 5;
+
     private final Socket socket;
     private final BufferedReader lines;
 
@@ -66,7 +68,8 @@ final class ScriptedServer implements AutoCloseable {
     /** The next line that is not a PING; null when the node has closed the link. */
     String read() throws IOException {
         String line = lines.readLine();
-        while ("PING".equals(line)) {
+        for (int pings = 0; "PING".equals(line); pings++) {
+            assertThat(pings).as("PINGs and nothing else").isLessThan(PINGS_MAX);
             say("PONG");
             line = lines.readLine();
         }
@@ -87,6 +90,14 @@ final class ScriptedServer implements AutoCloseable {
     String await(String text) throws IOException {
         List<String> found = readUntil(text);
         return found.get(found.size() - 1);
+    }
+
+    /** The PONG tells the node that its login is accepted. */
+    void acceptLogin() throws IOException {
+        assertThat(read()).startsWith("CONNECT");
+        assertThat(read()).startsWith("INFO");
+        assertThat(lines.readLine()).isEqualTo("PING");
+        say("PONG");
     }
 
     /** Returns when the node has processed all earlier lines. */

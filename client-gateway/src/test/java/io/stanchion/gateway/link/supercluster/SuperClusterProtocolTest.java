@@ -182,7 +182,7 @@ class SuperClusterProtocolTest {
 
         accept(farPort, info("far"), gossip("near", node.port()), gossip("third", thirdPort.getLocalPort()));
         ScriptedServer third = accept(thirdPort, info("third", thirdPort.getLocalPort()));
-        third.sync();
+        third.acceptLogin();
 
         assertThat(inbound.await("'gateway':'third'")).contains("'gateway_cmd':1", urls(thirdPort.getLocalPort()));
         await().untilAsserted(() -> assertThat(node.facts.ofAll(Topic.REMOTE_CLUSTER))
