@@ -130,6 +130,15 @@ final class LocalNodes {
                             .anyMatch(member -> member.host().equals(node.host()) && member.peerPort() == node.port());
         }
 
+        boolean couldBeStartedAs(Running configured) {
+            NodeContact wanted = configured.contact;
+            return contact.clusterId().equals(wanted.clusterId())
+                    && (!contact.isStandalone()
+                            || (wanted.isStandalone()
+                                    && contact.store() == wanted.store()
+                                    && contact.directory().equals(wanted.directory())));
+        }
+
         /** Partitions have the same cluster ID, so only their members tell them apart. */
         boolean isInPartitionOf(Running other) {
             return (!contact.isPartition() && !other.contact.isPartition())
@@ -226,6 +235,9 @@ final class LocalNodes {
         }
         List<String> unusable = new ArrayList<>();
         List<Running> usable = running(TrustedUsers.ofCommand(configFile), endpoint -> true, unusable);
+        if (configFile != null) {
+            usable = describedBy(tryLoad(configFile), usable);
+        }
         if (!usable.isEmpty() || unusable.isEmpty()) {
             return usable;
         }
@@ -239,6 +251,31 @@ final class LocalNodes {
         } catch (InvalidConfigException e) {
             throw new IOException(problem + "; name its peer port with --peer HOST:PORT", e);
         }
+    }
+
+    private static Optional<Running> tryLoad(String file) {
+        try {
+            return Optional.of(load(file));
+        } catch (IOException | InvalidConfigException e) {
+            return Optional.empty(); // the file may still have the secret of a cluster
+        }
+    }
+
+    /**
+     * The nodes that a configuration file refers to, although no process was started with it: the file is a copy, or the server is embedded.
+     * A standalone node accepts every local command, so only this choice keeps a command away from the wrong one.
+     *
+     * @param configured the node of the file; empty if the file alone configures none
+     */
+    static List<Running> describedBy(Optional<Running> configured, List<Running> running) {
+        if (configured.isEmpty()) {
+            return running.stream().filter(each -> !each.contact.isStandalone()).toList();
+        }
+        Running node = configured.get();
+        if (node.contact.isStandalone() && node.address.port() > 0 && Running.isListening(node.address.port())) {
+            return List.of(node);
+        }
+        return running.stream().filter(each -> each.couldBeStartedAs(node)).toList();
     }
 
     /** What it takes to connect to one of these nodes, if a node on this machine belongs to the same cluster. */

@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,28 @@ class LocalNodesTest {
                     .isEqualTo(active.getLocalPort());
         }
         assertThat(running(0, "c", alone, "127.0.0.1", data).isStarting()).isTrue();
+    }
+
+    @Test
+    void shouldNotTakeAnotherNodeForTheOneInTheConfigurationFile(@TempDir Path data) throws Exception {
+        List<Member> alone = List.of(new Member("alone", "127.0.0.1", 0, 0));
+        Running ofOrders = node("orders", "a", 6222, "0.0.0.0");
+        List<Running> others = List.of(single(), ofOrders);
+        try (ServerSocket embedded = new ServerSocket(LoopbackPorts.free(1), 0, InetAddress.getLoopbackAddress())) {
+            Files.writeString(data.resolve("admin-address"), embedded.getLocalPort() + " " + "ab".repeat(32));
+            Running configured = running(0, "test-cluster", alone, "127.0.0.1", data);
+
+            assertThat(LocalNodes.describedBy(Optional.of(configured), others)).containsExactly(configured);
+            assertThat(LocalNodes.describedBy(Optional.of(configured), List.of()))
+                    .containsExactly(configured);
+        }
+        Running stopped = running(0, "test-cluster", alone, "127.0.0.1", data);
+        assertThat(LocalNodes.describedBy(Optional.of(stopped), others)).isEmpty();
+        assertThat(LocalNodes.describedBy(Optional.of(node("bills", "a", 7222, "0.0.0.0")), others))
+                .isEmpty();
+        assertThat(LocalNodes.describedBy(Optional.of(node("orders", "b", 7222, "0.0.0.0")), others))
+                .containsExactly(ofOrders);
+        assertThat(LocalNodes.describedBy(Optional.empty(), others)).containsExactly(ofOrders);
     }
 
     @Test
