@@ -195,7 +195,7 @@ public final class Activation {
         }
         if (config.streaming().external().isOn() && group.secret().isEmpty()) {
             log.warn(
-                    "STREAM: ft: without ft_secret, a second active server is reported but not stopped; set the same ft_secret on all members");
+                    "STREAM: ft: without ft_secret, a client that may subscribe and publish to _STAN.ft.> can stop this server; set the same ft_secret on all members");
         }
         boolean hasData = Files.exists(DataDirectory.logIn(config.streaming().directory()));
         probe.become(Member.State.CANDIDATE, (isTakeover ? 2 : 0) + (hasData ? 1 : 0), 0);

@@ -71,7 +71,7 @@ final class GroupProbe implements ProbeTransport.Receiver {
         }
         Probe probe = received.get();
         if (probe.getIsReply()) {
-            onReply(probe, origin, !codec.secret().isEmpty());
+            onReply(probe, origin);
             return Optional.empty();
         }
         if (countsRequests) {
@@ -86,14 +86,14 @@ final class GroupProbe implements ProbeTransport.Receiver {
         String origin = "at " + route;
         ofGroup(bytes, origin).filter(Probe::getIsReply).ifPresent(reply -> {
             members.put(route, reply.getSender());
-            onReply(reply, origin, true);
+            onReply(reply, origin);
         });
     }
 
-    private void onReply(Probe reply, String origin, boolean isVerified) {
+    private void onReply(Probe reply, String origin) {
         Long sentNanos = requests.get(reply.getNonce());
         if (sentNanos != null) {
-            rivals.onReport(self, reply.getSender(), origin, isVerified, sentNanos);
+            rivals.onReport(self, reply.getSender(), origin, true, sentNanos);
         }
     }
 

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  * What a member has heard of other servers that are active, or about to be, and what follows from that. A member that holds the lock of its
  * store can have a rival only if the stores differ, or if the lock does not work.
  *
- * <p>A report is <i>verified</i> if it answers a recent request of this member, and comes from a configured route or carries the group's
- * secret. Anybody could send the other reports. So they never stop an active server, and never delay a takeover; they only keep a starting
- * server from becoming active. Not thread-safe; reads no clock.
+ * <p>A report is <i>verified</i> if it has the nonce of a recent request of this member. Only the configured routes see that, or the
+ * subscribers of the probe's subject. Anybody could send the other reports. So they never stop an active server, and never delay a takeover;
+ * they only keep a starting server from becoming active. Not thread-safe; reads no clock.
  */
 final class Rivals {
     /** A rival counts for this long after its last report. Longer than the interval at which an active server probes. */

@@ -81,11 +81,36 @@ class GroupProbeTest {
         GroupProbe server = active(2, Secret.NONE);
         GroupProbe forged = active(1, Secret.NONE);
 
-        probeThroughNats(server, forged, LONG_ENOUGH);
-        probeThroughNats(forged, server, 1);
+        probeThroughNats(forged, server, LONG_ENOUGH);
 
         assertThat(server.rivalStoppingActive()).isEmpty();
         assertThat(server.anyRival(false)).isPresent();
+    }
+
+    @Test
+    void shouldIgnoreAReplyOfAClientThatCannotSeeTheRequests() {
+        GroupProbe server = active(2, Secret.NONE);
+        GroupProbe forged = active(1, Secret.NONE);
+
+        for (int i = 0; i < LONG_ENOUGH; i++) {
+            nanos.addAndGet(INTERVAL.toNanos());
+            var unused = server.newRequest();
+            forged.onMessage(active(3, Secret.NONE).newRequest(), "").ifPresent(reply -> server.onMessage(reply, ""));
+        }
+
+        assertThat(server.anyRival(false)).isEmpty();
+    }
+
+    @Test
+    void shouldStopTheLaterServerThroughNatsAlsoWithoutASecret() {
+        GroupProbe senior = active(1, Secret.NONE);
+        GroupProbe junior = active(2, Secret.NONE);
+
+        probeThroughNats(junior, senior, 2);
+        probeThroughNats(senior, junior, 2);
+
+        assertThat(junior.rivalStoppingActive()).isPresent();
+        assertThat(senior.rivalStoppingActive()).isEmpty();
     }
 
     @Test
@@ -115,7 +140,7 @@ class GroupProbeTest {
     void shouldLetAnUnverifiedClaimRefuseAStartButNotATakeover() {
         GroupProbe candidate = candidate("a", 0);
 
-        probeThroughNats(candidate, active(1, Secret.NONE), LONG_ENOUGH);
+        probeThroughNats(active(1, Secret.NONE), candidate, LONG_ENOUGH);
 
         assertThat(candidate.rivalRefusingCandidate(false)).isPresent();
         assertThat(candidate.rivalRefusingCandidate(true)).isEmpty();
