@@ -60,6 +60,8 @@ public final class StanErrors {
             case NO_LEADER -> "node is not the leader";
             case OVERLOADED -> "stan: the server is overloaded, try again later";
             case DISK_FULL -> "stan: the disk is nearly full, nothing can be published";
+            case DATABASE_COMMIT_UNKNOWN ->
+                "stan: the SQL database is unavailable, the message may be stored when it is back";
             case DATABASE_UNAVAILABLE -> "stan: the SQL database is unavailable, nothing can be published";
             case IN_USE -> "in use by " + String.join(", ", refusal.getArgumentsList());
             case TOO_LARGE -> TOO_LARGE;

@@ -52,7 +52,7 @@ public interface Publication {
     /** The message is stored by a majority. Called on any thread; must not block. */
     void onStored();
 
-    /** The message is not stored and will not be. Called on any thread; must not block. */
+    /** The message is not stored and will not be, unless the code is DATABASE_COMMIT_UNKNOWN. Called on any thread; must not block. */
     void onRefused(Refusal reason);
 
     /** The message does not reach the log, and gets no response. Frees its {@link #largeData}. Called on any thread; must not block. */

@@ -458,10 +458,15 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
 
     /**
      * Refuses work that has waited too long. Only work without a number can be refused for certain; for a numbered batch see
-     * {@link LogBatch#makeVoid}.
+     * {@link LogBatch#makeVoid}. While the database of the store is down, not even a void batch gets an answer.
      */
     private void refuseOverdue() {
         long now = nanoTime.getAsLong();
+        for (LogBatch batch : unanswered) {
+            if (batch.ageNanos(now) > parkedNanosMax() && admission.publishRefusal() != Refusal.Code.NONE) {
+                batch.abandonPublishes();
+            }
+        }
         for (ProposalItem item = waiting.takeOlderThan(parkedNanosMax(), now);
                 item != null;
                 item = waiting.takeOlderThan(parkedNanosMax(), now)) {

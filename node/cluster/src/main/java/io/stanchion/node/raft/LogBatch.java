@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.stanchion.gateway.service.Publication;
+import io.stanchion.proto.Refusals;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
+import io.stanchion.proto.command.Refusal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogBatch {
     private static final byte COMMANDS_TAG = Batch.COMMANDS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    private static final Refusal COMMIT_UNKNOWN = Refusals.of(Refusal.Code.DATABASE_COMMIT_UNKNOWN);
 
     private final List<BatchPart> parts = new ArrayList<>();
     private final Map<String, PublishRun> openRuns = new LinkedHashMap<>();
@@ -189,6 +192,15 @@ final class LogBatch {
         if (!isVoid && reply == null) {
             isVoid = true;
             sealed = empty(gateway, incarnation).build().toByteString();
+        }
+    }
+
+    /** Tells the publishers of this sealed batch, once, that the store has not confirmed their messages. The batch may still be applied. */
+    void abandonPublishes() {
+        for (BatchPart part : parts) {
+            if (part instanceof PublishRun run) {
+                run.abandon(COMMIT_UNKNOWN);
+            }
         }
     }
 

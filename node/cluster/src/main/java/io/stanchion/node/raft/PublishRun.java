@@ -107,6 +107,12 @@ final class PublishRun implements BatchPart {
         publications.forEach(publication -> publication.onRefused(reason));
     }
 
+    /** Answers the publishers of a sealed run now. The reply of the machine is then ignored. */
+    void abandon(Refusal reason) {
+        refuse(reason);
+        publications.clear();
+    }
+
     @Override
     public void onReply(ReplyProto reply) {
         if (reply.hasRefusal()) {
