@@ -40,6 +40,7 @@ public final class StanErrors {
             case IMPORT_AWAITED -> "stan: the server is waiting for an import, and serves no client until it has ended";
             case UNKNOWN_PUBLISHER -> INVALID_PUBLISH;
             case OVERTAKEN -> OVERTAKEN;
+            case LINK_REASSIGNED -> "stan: another node serves this link now";
             case INVALID_CHANNEL -> "stan: invalid subject";
             case UNKNOWN_CHANNEL -> "stan: unknown channel";
             case NOT_IN_PARTITION ->
@@ -60,6 +61,8 @@ public final class StanErrors {
             case NO_LEADER -> "node is not the leader";
             case OVERLOADED -> "stan: the server is overloaded, try again later";
             case DISK_FULL -> "stan: the disk is nearly full, nothing can be published";
+            case DATABASE_COMMIT_UNKNOWN ->
+                "stan: the SQL database is unavailable, the message may be stored when it is back";
             case DATABASE_UNAVAILABLE -> "stan: the SQL database is unavailable, nothing can be published";
             case IN_USE -> "in use by " + String.join(", ", refusal.getArgumentsList());
             case TOO_LARGE -> TOO_LARGE;

@@ -32,6 +32,9 @@ public interface Publication {
      */
     int instance();
 
+    /** See {@link io.stanchion.gateway.core.LinkSender#epoch}; 0 for a client of this node. */
+    long linkEpoch();
+
     /**
      * The data of a large message, which is not part of its record; null for an ordinary message. It can be read until the record is written or the
      * message is refused.
@@ -52,7 +55,7 @@ public interface Publication {
     /** The message is stored by a majority. Called on any thread; must not block. */
     void onStored();
 
-    /** The message is not stored and will not be. Called on any thread; must not block. */
+    /** The message is not stored and will not be, unless the code is DATABASE_COMMIT_UNKNOWN. Called on any thread; must not block. */
     void onRefused(Refusal reason);
 
     /** The message does not reach the log, and gets no response. Frees its {@link #largeData}. Called on any thread; must not block. */
