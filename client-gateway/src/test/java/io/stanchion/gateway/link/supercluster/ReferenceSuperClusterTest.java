@@ -67,6 +67,8 @@ class ReferenceSuperClusterTest {
         return "gateways: [{ name: near, url: \"nats://127.0.0.1:%d\" }]%n".formatted(node.port());
     }
 
+    private record Way(Connection from, Connection to) {}
+
     /** Two clients of one account, between which both links work. */
     private record Pair(Connection near, Connection far) {
         Pair {
@@ -74,8 +76,8 @@ class ReferenceSuperClusterTest {
             sync(far, near);
         }
 
-        List<Pair> bothWays() {
-            return List.of(this, new Pair(far, near));
+        List<Way> bothWays() {
+            return List.of(new Way(near, far), new Way(far, near));
         }
     }
 
@@ -88,8 +90,8 @@ class ReferenceSuperClusterTest {
         ReferenceServer far = start(Version.LATEST, "far-1", ACCOUNTS + gateway("far", farPort, ""));
         TestNode near = named("near").dialling("far", farPort).start(resources);
 
-        for (Pair way : connect(near, far, "A").bothWays()) {
-            Traffic.assertOneCopyForEachSubscription(way.near, way.far);
+        for (Way way : connect(near, far, "A").bothWays()) {
+            Traffic.assertOneCopyForEachSubscription(way.from, way.to);
         }
     }
 
@@ -101,11 +103,11 @@ class ReferenceSuperClusterTest {
         TestNode near = named("near").withLogin("u", "secret").start(resources);
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, login + dialling(near)));
 
-        for (Pair way : connect(near, far, "A").bothWays()) {
-            Traffic.assertOneCopyForEachSubscription(way.near, way.far);
-            Traffic.assertInterestEndsWithTheLastSubscriber(way.near, way.far);
-            Traffic.assertQueuesPreferTheNearCluster(way.near, way.far);
-            Traffic.assertRequestsWithFreshInboxesAreAnswered(way.near, way.far, 10_000);
+        for (Way way : connect(near, far, "A").bothWays()) {
+            Traffic.assertOneCopyForEachSubscription(way.from, way.to);
+            Traffic.assertInterestEndsWithTheLastSubscriber(way.from, way.to);
+            Traffic.assertQueuesPreferTheNearCluster(way.from, way.to);
+            Traffic.assertRequestsWithFreshInboxesAreAnswered(way.from, way.to, 10_000);
         }
         assertThat(far.page("/gatewayz?accs=1")).contains("Interest-Only").doesNotContain("Optimistic");
         assertThat(far.log()).doesNotContain("[ERR]");
@@ -150,27 +152,27 @@ class ReferenceSuperClusterTest {
                 """);
         TestNode near = named("near").dialling("far", farPort).start(resources);
         imports(near, "B", "price", Import.Responses.DEFAULT);
-        List<Pair> importers = connect(near, far, "A").bothWays();
-        List<Pair> exporters = connect(near, far, "B").bothWays();
+        List<Way> importers = connect(near, far, "A").bothWays();
+        List<Way> exporters = connect(near, far, "B").bothWays();
 
         for (int i = 0; i < 2; i++) {
-            Pair importer = importers.get(i);
-            Pair exporter = exporters.get(i);
-            Subscription same = importer.far.subscribe("*");
-            Subscription other = exporter.far.subscribe("*");
-            sync(importer.near, importer.far);
-            sync(exporter.near, exporter.far);
-            assertThat(publish(importer.near, "news", importer.far)).isEqualTo(take(same));
+            Way importer = importers.get(i);
+            Way exporter = exporters.get(i);
+            Subscription same = importer.to.subscribe("*");
+            Subscription other = exporter.to.subscribe("*");
+            sync(importer.from, importer.to);
+            sync(exporter.from, exporter.to);
+            assertThat(publish(importer.from, "news", importer.to)).isEqualTo(take(same));
 
-            Subscription inbox = importer.near.subscribe(importer.near.createInbox());
-            importer.near.publish("price", inbox.getSubject(), "apples".getBytes(UTF_8));
+            Subscription inbox = importer.from.subscribe(importer.from.createInbox());
+            importer.from.publish("price", inbox.getSubject(), "apples".getBytes(UTF_8));
             Message request = other.nextMessage(TIMEOUT);
             assertThat(request.getData()).asString(UTF_8).isEqualTo("apples");
-            exporter.far.publish(request.getReplyTo(), "3".getBytes(UTF_8));
+            exporter.to.publish(request.getReplyTo(), "3".getBytes(UTF_8));
             assertThat(inbox.nextMessage(TIMEOUT).getData()).asString(UTF_8).isEqualTo("3");
 
-            sync(exporter.near, exporter.far);
-            sync(importer.far, importer.near);
+            sync(exporter.from, exporter.to);
+            sync(importer.to, importer.from);
             assertThat(take(other)).isEmpty();
             assertThat(take(inbox)).isEmpty();
             same.unsubscribe();
@@ -197,8 +199,8 @@ class ReferenceSuperClusterTest {
         far.reload();
         far.awaitLog("Reloaded server configuration");
 
-        for (Pair way : connect(near, far, "LATE").bothWays()) {
-            Traffic.assertOneCopyForEachSubscription(way.near, way.far);
+        for (Way way : connect(near, far, "LATE").bothWays()) {
+            Traffic.assertOneCopyForEachSubscription(way.from, way.to);
         }
     }
 
