@@ -107,7 +107,6 @@ public final class LinkContext {
         return control;
     }
 
-<<<<<<< HEAD
     /** Runs a task on {@link #control}, unless the node has stopped. */
     public void execute(Runnable task) {
         try {
@@ -119,10 +118,10 @@ public final class LinkContext {
 
     public LearnedAccounts learnedAccounts() {
         return learnedAccounts;
-=======
+    }
+
     public LinkServing serving() {
         return serving;
->>>>>>> links
     }
 
     public LinkDirectory links() {

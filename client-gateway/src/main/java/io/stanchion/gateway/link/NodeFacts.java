@@ -34,15 +34,12 @@ public final class NodeFacts {
         LEAF_URL,
         /** {@code host:port} of the port for other clusters. */
         GATEWAY_URL,
-<<<<<<< HEAD
         /** The ID and the {@code host:port} of each server to which the node has a route. */
         ROUTED_SERVER,
-=======
         /** How many links the node has to hubs, to route peers and to each other cluster. */
         LINK_REACH,
         /** The clients behind links for which the node has found another streaming server with our cluster ID. */
         RIVAL,
->>>>>>> links
         /** The other clusters that the node knows. */
         REMOTE_CLUSTER
     }

@@ -58,8 +58,8 @@ final class RouteAccounts {
     private void bind(Account account) {
         RoutePermissions present = permissions;
         boolean isSystem = account.equals(context.accounts().system());
-        InterestFilter filter = (pattern, queue) ->
-                present.announces(pattern, queue) && (isSystem || !SystemImports.contains(pattern));
+        InterestFilter filter =
+                (pattern, queue) -> present.announces(pattern, queue) && (isSystem || !SystemImports.contains(pattern));
         LinkBinding binding = bindings.get(account);
         if (binding == null) {
             binding = newBinding(account, filter);
