@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.ForwardingTable;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
 import io.stanchion.gateway.core.forwarding.Origin;
+import io.stanchion.gateway.core.router.Interests.Members;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,7 +93,7 @@ final class InterestTable {
             InterestTrie before = trie;
             trie = before.withoutPeer(peer);
             if (!views.isEmpty() && trie.generation() != before.generation()) {
-                before.forEach(this::announceDifference);
+                before.forEach(this::announceRemoved);
             }
             Long bytes = peerBytes.remove(peer);
             if (bytes != null) {
@@ -124,7 +125,12 @@ final class InterestTable {
         locked(() -> {
             views.remove(before);
             views.add(after);
-            trie.forEach((pattern, interests) -> after.onReplaced(before, pattern, interests));
+            trie.forEach((pattern, interests) -> {
+                after.onReplaced(before, pattern, null, interests.members(null));
+                interests
+                        .membersOfGroups()
+                        .forEach((name, members) -> after.onReplaced(before, pattern, name, members));
+            });
         });
     }
 
@@ -137,17 +143,28 @@ final class InterestTable {
         InterestTrie old = trie;
         trie = old.with(pattern, change);
         if (!views.isEmpty()) {
-            Interests before = old.at(pattern);
-            Interests after = trie.at(pattern);
-            views.forEach(view -> view.onChanged(pattern, queueGroup, before, after));
+            announce(
+                    pattern,
+                    queueGroup,
+                    old.at(pattern).members(queueGroup),
+                    trie.at(pattern).members(queueGroup));
         }
     }
 
-    private void announceDifference(Subject pattern, Interests before) {
+    /** Announces the end of subscriptions to one pattern. */
+    private void announceRemoved(Subject pattern, Interests before) {
         Interests after = trie.at(pattern);
         if (after != before) {
-            before.forEachName(group -> views.forEach(view -> view.onChanged(pattern, group, before, after)));
+            announce(pattern, null, before.members(null), after.members(null));
+            Map<Subject, Members> remaining = after.membersOfGroups();
+            before.membersOfGroups()
+                    .forEach((name, members) ->
+                            announce(pattern, name, members, remaining.getOrDefault(name, Members.NONE)));
         }
+    }
+
+    private void announce(Subject pattern, @Nullable Subject queueGroup, Members before, Members after) {
+        views.forEach(view -> view.onChanged(pattern, queueGroup, before, after));
     }
 
     private void charge(Peer peer, long bytes) {

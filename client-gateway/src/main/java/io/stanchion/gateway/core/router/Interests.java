@@ -4,11 +4,12 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
 import io.stanchion.gateway.core.forwarding.LinkInterests;
 import io.stanchion.gateway.core.forwarding.NextHop;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The subscribers of one pattern, or of all patterns that match one subject. Immutable; the arrays are never written to. */
@@ -99,18 +100,43 @@ final class Interests {
         return groups.length > 0 || !links.groups().isEmpty();
     }
 
-    /** Calls the visitor with null, which stands for the plain subscriptions, and with the name of each queue group. */
-    void forEachName(Consumer<@Nullable Subject> visitor) {
-        visitor.accept(null);
-        if (groups.length > 0 || !links.isEmpty()) {
-            Set<Subject> names = new LinkedHashSet<>();
-            Arrays.stream(groups).map(GroupInterest::name).forEach(names::add);
-            links.all().stream()
-                    .map(LinkInterest::queueGroup)
-                    .filter(Objects::nonNull)
-                    .forEach(names::add);
-            names.forEach(visitor);
+    /**
+     * The plain subscribers of one pattern, or the members of one of its queue groups.
+     *
+     * @param inMesh the weight of the clients of other nodes
+     */
+    record Members(LocalInterestList local, int inMesh, List<LinkInterest> linked) {
+        static final Members NONE = new Members(LocalInterestList.EMPTY, 0, List.of());
+    }
+
+    /** @param name null for the plain subscribers */
+    Members members(@Nullable Subject name) {
+        List<LinkInterest> linked = new ArrayList<>();
+        for (LinkInterest each : links.all()) {
+            if (Objects.equals(name, each.queueGroup())) {
+                linked.add(each);
+            }
         }
+        return name == null ? new Members(plain, peers.length, linked) : members(group(name), linked);
+    }
+
+    /** The members of all queue groups, in linear time: a client or a link may be in thousands. */
+    Map<Subject, Members> membersOfGroups() {
+        if (groups.length == 0 && links.isEmpty()) {
+            return Map.of();
+        }
+        Map<Subject, Members> all = new LinkedHashMap<>();
+        links.groups().forEach((name, linked) -> all.put(name, members(null, linked)));
+        for (GroupInterest group : groups) {
+            all.put(group.name(), members(group, links.groups().getOrDefault(group.name(), List.of())));
+        }
+        return all;
+    }
+
+    private static Members members(@Nullable GroupInterest group, List<LinkInterest> linked) {
+        return group == null
+                ? new Members(LocalInterestList.EMPTY, 0, linked)
+                : new Members(group.members(), group.peerMembers(), linked);
     }
 
     @Nullable

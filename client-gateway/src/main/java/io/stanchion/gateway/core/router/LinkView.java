@@ -10,9 +10,9 @@ import io.stanchion.gateway.core.forwarding.LinkInterestListener;
 import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.core.forwarding.ServiceMode;
+import io.stanchion.gateway.core.router.Interests.Members;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ final class LinkView {
         return new LinkView(link, isBySpoke, listener, changedFilter, mode);
     }
 
-    void onChanged(Subject pattern, @Nullable Subject group, Interests before, Interests after) {
+    void onChanged(Subject pattern, @Nullable Subject group, Members before, Members after) {
         if (!isAnnounced(pattern, group)) {
             return;
         }
@@ -58,21 +58,19 @@ final class LinkView {
         }
     }
 
-    /** Announces how this view of one pattern differs from the previous view, if there was one. */
-    void onReplaced(@Nullable LinkView previous, Subject pattern, Interests interests) {
-        interests.forEachName(group -> {
-            for (String spoke : spokeClusters(interests, Interests.NONE)) {
-                int before = previous == null ? 0 : previous.announced(pattern, interests, group, spoke);
-                int after = announced(pattern, interests, group, spoke);
-                if (after != before) {
-                    listener.onInterest(pattern, group, spoke, after);
-                }
+    /** Announces how this view of some subscriptions differs from the previous view, if there was one. */
+    void onReplaced(@Nullable LinkView previous, Subject pattern, @Nullable Subject group, Members members) {
+        for (String spoke : spokeClusters(members, Members.NONE)) {
+            int before = previous == null ? 0 : previous.announced(pattern, members, group, spoke);
+            int after = announced(pattern, members, group, spoke);
+            if (after != before) {
+                listener.onInterest(pattern, group, spoke, after);
             }
-        });
+        }
     }
 
-    private int announced(Subject pattern, Interests interests, @Nullable Subject group, String spoke) {
-        return isAnnounced(pattern, group) ? weight(interests, group, spoke) : 0;
+    private int announced(Subject pattern, Members members, @Nullable Subject group, String spoke) {
+        return isAnnounced(pattern, group) ? weight(members, group, spoke) : 0;
     }
 
     /** Only a leaf node needs interest to send a routed reply; other servers read the prefix. */
@@ -83,39 +81,35 @@ final class LinkView {
         return filter.allows(pattern, group);
     }
 
-    private Iterable<String> spokeClusters(Interests before, Interests after) {
+    private Iterable<String> spokeClusters(Members before, Members after) {
         if (!isBySpoke) {
             return ONE_SUM;
         }
         Set<String> names = new LinkedHashSet<>(ONE_SUM);
-        for (LinkInterest each : before.links().and(after.links()).all()) {
-            names.add(each.origin().spokeCluster());
+        for (Members members : List.of(before, after)) {
+            for (LinkInterest each : members.linked()) {
+                if (ForwardingTable.allows(link, each.origin())) {
+                    names.add(each.origin().spokeCluster());
+                }
+            }
         }
         return names;
     }
 
-    private int weight(Interests interests, @Nullable Subject group, String spoke) {
+    private int weight(Members members, @Nullable Subject group, String spoke) {
         int max = group == null || link.kind() == Hop.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX;
-        long sum = spoke.isEmpty() ? weightInCluster(interests, group) : 0;
-        List<LinkInterest> linked = interests.links().all();
+        long sum = 0;
+        if (spoke.isEmpty()) {
+            sum = reachable(members.local()) + (ForwardingTable.allows(link, Origin.MESH) ? members.inMesh() : 0);
+        }
+        List<LinkInterest> linked = members.linked();
         for (int i = 0; i < linked.size() && sum < max; i++) {
-            LinkInterest each = linked.get(i);
-            if (Objects.equals(group, each.queueGroup())
-                    && (!isBySpoke || spoke.equals(each.origin().spokeCluster()))
-                    && ForwardingTable.allows(link, each.origin())) {
-                sum += each.weight();
+            Origin origin = linked.get(i).origin();
+            if ((!isBySpoke || spoke.equals(origin.spokeCluster())) && ForwardingTable.allows(link, origin)) {
+                sum += linked.get(i).weight();
             }
         }
         return (int) Math.min(sum, max);
-    }
-
-    private long weightInCluster(Interests interests, @Nullable Subject name) {
-        boolean reachesMesh = ForwardingTable.allows(link, Origin.MESH);
-        if (name == null) {
-            return reachable(interests.plain()) + (reachesMesh ? interests.peers().length : 0);
-        }
-        GroupInterest group = interests.group(name);
-        return group == null ? 0 : reachable(group.members()) + (reachesMesh ? group.peerMembers() : 0);
     }
 
     private long reachable(LocalInterestList subscriptions) {
