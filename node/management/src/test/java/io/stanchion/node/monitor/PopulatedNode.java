@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -29,11 +30,17 @@ public final class PopulatedNode implements NodeView {
     String notReady = "no leader";
     String closed = "no leader";
     String outdated = "";
+    NetworkStatus network = NetworkStatus.NONE;
     private final StanCounters streaming = new StanCounters();
 
     public PopulatedNode(NatsServer gateway) {
         this.gateway = gateway;
         streaming.onDelivered(3, 300);
+    }
+
+    @Override
+    public NetworkStatus network() {
+        return network;
     }
 
     @Override
