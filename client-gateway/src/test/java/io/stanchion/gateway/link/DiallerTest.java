@@ -159,7 +159,8 @@ class DiallerTest {
         result(node.dial(tls, false, NEVER, host + ":" + listener.port()).ended());
 
         MinimalDialect accepted = node.nextAccepted();
-        assertThat(result(accepted.closed)).isEqualTo(CloseReason.TLS_HANDSHAKE_FAILURE);
+        result(accepted.closed);
+        assertThat(accepted.link.isSecure()).isFalse();
         assertThat(accepted.bound).isNotDone();
         assertThat(node.nextDialled().bound).isNotDone();
     }

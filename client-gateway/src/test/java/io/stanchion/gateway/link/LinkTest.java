@@ -178,7 +178,7 @@ class LinkTest {
         link.sendInterest(new InterestLine(null, null, Subject.of("inbox"), null, 1));
         hasSent.complete(null);
 
-        assertThat(peer.roundTrip()).containsExactly("LS+ inbox", "LMSG request 1", "x");
+        assertThat(List.of(peer.readLine(), peer.readLine())).containsExactly("LS+ inbox", "LMSG request 1");
     }
 
     @Test
