@@ -127,7 +127,11 @@ class DiallerTest {
 
     @Test
     void shouldWaitAsLongAsTheDialectAsks() throws Exception {
-        Dialler dialler = node.dial(null, false, AT_ONCE, "127.0.0.1:" + node.listen(NO_TIMEOUTS, null).port());
+        Dialler dialler = node.dial(
+                null,
+                false,
+                AT_ONCE,
+                "127.0.0.1:" + node.listen(NO_TIMEOUTS, null).port());
         Link link = established();
         long startNanos = System.nanoTime();
 

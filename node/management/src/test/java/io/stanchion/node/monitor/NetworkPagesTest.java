@@ -47,14 +47,26 @@ class NetworkPagesTest {
                         service(LEAF, "", 7422, new Remote("$G", List.of("hub:7422"), false)),
                         service(SUPER_CLUSTER, "near", 7222, new Remote("far", List.of("far:7222"), true)),
                         service(ROUTE, "near", 6222, new Remote("", List.of("r:6222"), true))),
-                List.of(link(1, ROUTE, true), link(2, LEAF, false), link(3, SUPER_CLUSTER, true), link(4, SUPER_CLUSTER, false)),
+                List.of(
+                        link(1, ROUTE, true),
+                        link(2, LEAF, false),
+                        link(3, SUPER_CLUSTER, true),
+                        link(4, SUPER_CLUSTER, false)),
                 Map.of(
                         LEAF, new LinkTotals(1, 5, TRAFFIC, Map.of(CloseReason.SLOW_CONSUMER_WRITE_DEADLINE, 4L), 6),
                         ROUTE, new LinkTotals(1, 5, TRAFFIC, Map.of(), 0)));
         NodeInfo.Address address = new NodeInfo.Address("127.0.0.1", 0);
         NodeInfo nodeInfo = new NodeInfo(
-                new NodeInfo.Names("N-id", "N", "S", "orders", "a"), "0.25.6", "2.10.29", address, "RAFT_FILE", true, 0, START);
-        pages = new Pages(nodeInfo, new NodeInfo.Monitor(address, false, ""), node, InstantSource.fixed(START.plusSeconds(7)));
+                new NodeInfo.Names("N-id", "N", "S", "orders", "a"),
+                "0.25.6",
+                "2.10.29",
+                address,
+                "RAFT_FILE",
+                true,
+                0,
+                START);
+        pages = new Pages(
+                nodeInfo, new NodeInfo.Monitor(address, false, ""), node, InstantSource.fixed(START.plusSeconds(7)));
     }
 
     @AfterAll
@@ -95,9 +107,13 @@ class NetworkPagesTest {
                 {"id": 2, "name": "other", "is_spoke": false, "account": "$G", "ip": "10.0.0.1", "port": 4000, "rtt": "1.5ms",
                  "in_msgs": 1, "out_msgs": 2, "in_bytes": 10, "out_bytes": 20, "oversized_msgs": 3,
                  "subscriptions": 2, "subscriptions_list": ["a.*", "work"], "compression": "off", "streaming": "served"}"""));
-        assertThat(page("/leafz", Map.of()).at("/leafs/0").has("subscriptions_list")).isFalse();
+        assertThat(page("/leafz", Map.of()).at("/leafs/0").has("subscriptions_list"))
+                .isFalse();
         assertThat(page("/leafz", Map.of("acc", "B")).get("leafnodes").asInt()).isZero();
-        assertThat(page("/accountz", Map.of("acc", "$G")).at("/account_detail/leafnode_connections").asInt()).isEqualTo(1);
+        assertThat(page("/accountz", Map.of("acc", "$G"))
+                        .at("/account_detail/leafnode_connections")
+                        .asInt())
+                .isEqualTo(1);
     }
 
     @Test
@@ -109,7 +125,8 @@ class NetworkPagesTest {
         assertThat(page.at("/outbound_gateways/far/accounts")).containsExactly(JSON.readTree("""
                 {"name": "$G", "interest_mode": "Interest-Only", "num_subs": 2, "num_queue_subs": 1}"""));
         assertThat(page("/gatewayz", Map.of()).findValues("accounts")).isEmpty();
-        assertThat(page("/gatewayz", Map.of("gw_name", "third")).findValues("cid")).isEmpty();
+        assertThat(page("/gatewayz", Map.of("gw_name", "third")).findValues("cid"))
+                .isEmpty();
     }
 
     @Test

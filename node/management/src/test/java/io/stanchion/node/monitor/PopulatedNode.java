@@ -1,10 +1,10 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
