@@ -17,6 +17,7 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.ClientProcess;
@@ -75,6 +76,11 @@ final class Round {
                 for (NodeProcess node : cluster.nodes()) {
                     keepLog(node);
                 }
+                if (cluster.isLinked()) {
+                    Files.writeString(
+                            settings.directory().resolve("nats-server.log"),
+                            cluster.linked().server().log());
+                }
             }
             return runCheckers(findings.isEmpty() ? readStores(cluster) : List.of());
         } finally {
@@ -110,7 +116,7 @@ final class Round {
                             what -> history.append(
                                     history.event(Phase.INFO, Action.FAULT, 0).withNote(what))));
             cluster.awaitReady(settings.readyMax());
-            history.append(history.event(Phase.INFO, Action.FAULT, 0).withNote(Pauses.HEALED));
+            history.append(history.event(Phase.INFO, Action.FAULT, 0).withNote(FaultLog.HEALED));
             pass(BETWEEN_FAULTS);
         } while (System.nanoTime() - end < 0);
         sample(cluster, history);
@@ -123,7 +129,8 @@ final class Round {
             clients.add(ClientProcess.start(new ClientPlan(
                     i,
                     cluster.clusterId(),
-                    cluster.urlsFrom(preferred),
+                    cluster.isLinked() ? List.of(cluster.linked().server().url()) : cluster.urlsFrom(preferred),
+                    cluster.isLinked(),
                     settings.directory().resolve("client-" + i + History.SUFFIX),
                     random.nextLong(),
                     settings.perSecond() / ClientPlan.PROCESSES,
