@@ -2,11 +2,17 @@ package io.stanchion.gateway.core;
 
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
+import java.util.List;
 
 /** What connections and imports need to know about the streaming service of their account. Thread-safe; no call blocks. */
 public interface StreamingGuard {
     /** For an account without streaming on this node. */
     StreamingGuard NONE = new StreamingGuard() {
+        @Override
+        public List<Subject> requests() {
+            return List.of();
+        }
+
         @Override
         public boolean isRequest(Subject subject) {
             return false;
@@ -27,6 +33,9 @@ public interface StreamingGuard {
             return false;
         }
     };
+
+    /** The patterns of all subjects for which {@link #isRequest} is true. */
+    List<Subject> requests();
 
     /** Whether clients send requests, publishes or acks to the service at this subject. */
     boolean isRequest(Subject subject);

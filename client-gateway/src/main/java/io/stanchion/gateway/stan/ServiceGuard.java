@@ -46,6 +46,11 @@ final class ServiceGuard implements StreamingGuard {
     }
 
     @Override
+    public List<Subject> requests() {
+        return requests;
+    }
+
+    @Override
     public boolean isRequest(Subject subject) {
         for (Subject pattern : requests) {
             if (pattern.matches(subject)) {

@@ -14,6 +14,7 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import org.jspecify.annotations.Nullable;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,11 @@ class StreamingPrivacyTest {
     @BeforeEach
     void serve() {
         router.guardWith(new StreamingGuard() {
+            @Override
+            public List<Subject> requests() {
+                return List.of(Subject.of("_STAN.pub.>"));
+            }
+
             @Override
             public boolean isRequest(Subject subject) {
                 return subject.startsWith(Subject.of("_STAN.pub."));
