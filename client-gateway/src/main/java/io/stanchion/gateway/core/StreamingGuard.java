@@ -3,6 +3,7 @@ package io.stanchion.gateway.core;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What connections and imports need to know about the streaming service of their account. Thread-safe; no call blocks. */
 public interface StreamingGuard {
@@ -32,6 +33,11 @@ public interface StreamingGuard {
         public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
             return false;
         }
+
+        @Override
+        public @Nullable Subject exclusiveSubject() {
+            return null;
+        }
     };
 
     /** The patterns of all subjects for which {@link #isRequest} is true. */
@@ -48,4 +54,8 @@ public interface StreamingGuard {
 
     /** Whether a user with these permissions may still read the channel of a delivery. If not, this call closes the subscription. */
     boolean allowsDelivery(Permissions permissions, Recipient recipient);
+
+    /** The subject of connect requests, if no other streaming server may answer there; null for a partition. */
+    @Nullable
+    Subject exclusiveSubject();
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.wire.LinkProtocol;
@@ -30,6 +31,9 @@ final class LinkFixture implements AutoCloseable {
     final Router router;
     Authenticator authenticator = Authenticator.OPEN;
 
+    /** What the router takes new links for. */
+    volatile Hop hop = Hop.LEAF;
+
     private final BlockingQueue<MinimalDialect> accepted = new LinkedBlockingQueue<>();
     private final BlockingQueue<MinimalDialect> dialled = new LinkedBlockingQueue<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -50,7 +54,7 @@ final class LinkFixture implements AutoCloseable {
         opened.add(listener);
         listener.configure(timeouts, tls);
         Authenticator logins = authenticator;
-        listener.open(link -> add(accepted, new MinimalDialect(context, link, logins, tls != null)));
+        listener.open(link -> add(accepted, new MinimalDialect(context, link, logins, tls != null, hop)));
         return listener;
     }
 
@@ -70,7 +74,7 @@ final class LinkFixture implements AutoCloseable {
                         TIMEOUT_MILLIS,
                         0,
                         retries),
-                link -> add(dialled, new MinimalDialect(context, link, Authenticator.OPEN, tls != null)));
+                link -> add(dialled, new MinimalDialect(context, link, Authenticator.OPEN, tls != null, hop)));
         opened.add(dialler);
         return dialler;
     }
