@@ -50,7 +50,7 @@ public final class ConnectionCost {
      * Connections share the permissions of a user in the configuration. With a JWT each connection has its own, and a second copy after a
      * renewal. A template can make them far larger than the JWT.
      */
-    static long ofJwt(int length, Permissions permissions) {
+    public static long ofJwt(int length, Permissions permissions) {
         return (long) BYTES_PER_JWT_CHARACTER * length + 2 * of(permissions);
     }
 

@@ -204,6 +204,11 @@ public final class Link {
         login.refuse(claimedUser);
     }
 
+    /** Like {@link #failLogin}, with a reason for the log in place of a user. */
+    public void failLoginFor(String reason) {
+        login.refuseFor(reason);
+    }
+
     /**
      * Ends the handshake: interest and messages are accepted, PINGs start, and monitoring lists the link. At most once.
      *

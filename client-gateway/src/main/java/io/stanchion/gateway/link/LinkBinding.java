@@ -113,12 +113,8 @@ public final class LinkBinding {
         }
     }
 
-    /** Event loop: the subscribers of a message from the other server. Valid until the next match on this loop. */
-    public SubjectMatch match(MessageFrame frame) {
-        return match(frame.subject());
-    }
-
-    private SubjectMatch match(Subject subject) {
+    /** Event loop: the subscribers of a subject. Valid until the next match on this loop. */
+    public SubjectMatch match(Subject subject) {
         return link.loopContext()
                 .matchCache()
                 .find(accountLink.account().router(), subject.array(), 0, subject.length());

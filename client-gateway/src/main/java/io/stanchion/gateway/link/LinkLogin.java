@@ -9,6 +9,7 @@ import io.stanchion.gateway.wire.Credentials;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,12 +18,14 @@ import org.slf4j.LoggerFactory;
 /** The time of a link before it is established: its deadlines, and the check of its password. Owned by the link's event loop. */
 final class LinkLogin {
     private static final Logger log = LoggerFactory.getLogger(LinkLogin.class);
+    private static final long REFUSAL_MILLIS = 500;
 
     private final Link link;
     private final GatewayState gateway;
     private final LinkEndpoint endpoint;
     private final List<Future<?>> deadlines = new ArrayList<>();
     private @Nullable Runnable passwordCheck;
+    private long checkStartNanos = System.nanoTime();
 
     LinkLogin(Link link, GatewayState gateway, LinkEndpoint endpoint) {
         this.link = link;
@@ -64,6 +67,7 @@ final class LinkLogin {
     }
 
     void authenticate(Authenticator authenticator, Credentials shown, String nonce, Consumer<User> onAccepted) {
+        checkStartNanos = System.nanoTime();
         if (!authenticator.isSlow(shown)) {
             conclude(shown, authenticator.find(shown, nonce), onAccepted);
             return;
@@ -100,8 +104,19 @@ final class LinkLogin {
     }
 
     void refuse(String claimedUser) {
-        String user = claimedUser.isEmpty() ? "" : " - User \"" + LinkIdentity.printable(claimedUser) + "\"";
-        gateway.failedLogins().write(link.ip(), link + " - authentication error" + user);
+        refuseFor(claimedUser.isEmpty() ? "" : "User \"" + LinkIdentity.printable(claimedUser) + "\"");
+    }
+
+    /** Answers late, as for a client: the delay slows down guessing, and hides whether a password was compared. */
+    void refuseFor(String reason) {
+        gateway.failedLogins().write(link.ip(), link + " - authentication error" + (reason.isEmpty() ? "" : " - " + reason));
+        stop();
+        link.pauseReading();
+        long passedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - checkStartNanos);
+        deadlines.add(link.schedule(this::sendRefusal, Math.max(0, REFUSAL_MILLIS - passedMillis)));
+    }
+
+    private void sendRefusal() {
         link.sendError("Authorization Violation");
         link.close(CloseReason.AUTHENTICATION_FAILURE);
     }

@@ -32,6 +32,8 @@ public final class NodeFacts {
         SERVER_NAME,
         /** {@code host:port} of the port for leaf nodes. */
         LEAF_URL,
+        /** The number of accepted leaf links in each account that limits them. */
+        LEAF_COUNT,
         /** {@code host:port} of the port for other clusters. */
         GATEWAY_URL,
         /** How many links the node has to hubs, to route peers and to each other cluster. */

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.connection.status;
 
+import io.stanchion.gateway.security.JwtException;
+
 /** Why a connection was closed, with the text that monitoring shows. */
 public enum CloseReason {
     CLIENT_CLOSED("Client Closed"),
@@ -38,6 +40,15 @@ public enum CloseReason {
 
     CloseReason(String text) {
         this.text = text;
+    }
+
+    /** For a login with a JWT that is no longer valid. */
+    public static CloseReason of(JwtException.Failure failure) {
+        return switch (failure) {
+            case REVOKED -> CREDENTIALS_REVOKED;
+            case USER_EXPIRED, ACCOUNT_EXPIRED -> AUTHENTICATION_EXPIRED;
+            case REFUSED -> AUTHENTICATION_FAILURE;
+        };
     }
 
     public String text() {

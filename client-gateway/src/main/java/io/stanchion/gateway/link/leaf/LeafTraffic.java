@@ -74,10 +74,24 @@ final class LeafTraffic {
         boolean isTaken = line.weight() == 0
                 || LeafSubjects.isProtocolInterest(pattern)
                 || (!LeafSubjects.isLocal(pattern) && rules.takesInterest(pattern, line.queue()));
-        if (isTaken && !loops.isOfThisCluster(pattern)) {
+        if (isTaken && !isKnownMarker(line)) {
             binding.onInterest(line);
         }
         return isTaken;
+    }
+
+    /**
+     * A spoke could repeat the marker of another server, which would then close its own link. If the repetition comes from a real loop, that
+     * loop also returns the marker of this node.
+     */
+    private boolean isKnownMarker(InterestLine line) {
+        Subject pattern = line.pattern();
+        if (line.weight() == 0 || !LoopDetector.isMarker(pattern)) {
+            return false;
+        }
+        return link.isDialled()
+                ? loops.isOfThisCluster(pattern)
+                : account.router().isAnnouncedByLink(pattern);
     }
 
     int interestCount() {
@@ -86,9 +100,7 @@ final class LeafTraffic {
 
     /** Returns false if the rules forbid the message. A reply prefix does not hide its subject from them. */
     boolean tryDeliver(MessageFrame frame) {
-        SubjectMatch match = ReplyPrefix.isIn(frame.subject())
-                ? account.router().match(ReplyPrefix.strip(frame.subject()))
-                : binding.match(frame);
+        SubjectMatch match = binding.match(ReplyPrefix.strip(frame.subject()));
         if (LeafSubjects.isLocal(match.subject()) || !rules.takesMessage(match)) {
             return false;
         }

@@ -110,11 +110,11 @@ final class SpokeLogin {
         boolean mayFetch = accountFetch == null && !refusal.missingAccount().isEmpty();
         accountFetch = mayFetch ? verifier.tryFetchAccount(refusal.missingAccount(), link.ip()) : null;
         if (accountFetch == null) {
-            link.failLogin(String.valueOf(refusal.getMessage()));
+            link.failLoginFor(String.valueOf(refusal.getMessage()));
             return;
         }
         var unused = accountFetch.thenAccept(failure ->
-                link.execute(failure.isEmpty() ? checkAgain : () -> link.failLogin(refusal.getMessage() + ": " + failure)));
+                link.execute(failure.isEmpty() ? checkAgain : () -> link.failLoginFor(refusal.getMessage() + ": " + failure)));
     }
 
     /** Looks the user up again, after a change of the configuration or of a JWT. Closes the link, and returns false, if it may not stay. */

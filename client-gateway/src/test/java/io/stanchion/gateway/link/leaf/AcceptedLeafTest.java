@@ -1,5 +1,28 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.security.Authenticator;
+import org.junit.jupiter.api.AutoClose;
+import io.stanchion.gateway.core.ChannelPermissions;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.io.IOException;
+import java.util.List;
+import io.stanchion.proto.Login;
+import java.util.Map;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Scope;
+import java.util.Set;
+import java.util.stream.Stream;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
+import org.junit.jupiter.api.Test;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.netty.buffer.Unpooled;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.rules;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;

@@ -1,5 +1,26 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.security.Authenticator;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.net.InetAddress;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import java.util.List;
+import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
+import io.stanchion.gateway.core.Nuid;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import java.net.ServerSocket;
+import java.util.stream.Stream;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.subjects;

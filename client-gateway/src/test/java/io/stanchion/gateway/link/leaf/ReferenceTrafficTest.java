@@ -1,5 +1,32 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.core.account.AccountRules;
+import org.junit.jupiter.params.provider.Arguments;
+import io.stanchion.gateway.security.Authenticator;
+import org.junit.jupiter.api.AutoClose;
+import io.nats.client.Dispatcher;
+import org.junit.jupiter.params.provider.EnumSource;
+import io.nats.client.impl.Headers;
+import io.stanchion.gateway.core.account.Import;
+import java.util.stream.IntStream;
+import java.util.List;
+import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
+import io.stanchion.testkit.LoopbackPorts;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.Soak;
+import java.util.stream.Stream;
+import io.stanchion.gateway.core.SubjectMapping;
+import io.nats.client.Subscription;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import org.junit.jupiter.api.io.TempDir;
+import io.stanchion.testkit.ReferenceServer.Version;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
@@ -213,7 +240,7 @@ class ReferenceTrafficTest {
             throws Exception {
         linkTwoAccounts(version, role);
         Import service = new Import(
-                Import.Kind.SERVICE, "X", SubjectMapping.identity(Subject.of("quote")), Import.Responses.DEFAULT);
+                Import.Kind.SERVICE, "X", SubjectMapping.of("quote", "quote"), Import.Responses.DEFAULT);
         node.server().change("A", new AccountRules(AccountRules.Limits.NONE, List.of(service)));
         near = network.client(node.clientPort(), "a");
         far = network.client(reference.port(), "a");

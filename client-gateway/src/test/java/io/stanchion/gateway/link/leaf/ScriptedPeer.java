@@ -1,15 +1,19 @@
 package io.stanchion.gateway.link.leaf;
 
-/** The other end of a leaf link, as raw text. JSON is written and read with {@code '} in place of {@code "}. */
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import io.stanchion.gateway.link.RawPeer;
+import java.net.Socket;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The other end of a leaf link. JSON is written and read with {@code '} in place of {@code "}, and empty payloads are skipped. */
 final class ScriptedPeer implements AutoCloseable {
-    private final Socket socket;
-    private final BufferedReader lines;
+    private final RawPeer raw;
 
     ScriptedPeer(Socket socket) throws IOException {
-        this.socket = socket;
-        socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
-        lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+        raw = new RawPeer(socket);
     }
 
     static ScriptedPeer dial(int port) throws IOException {
@@ -17,7 +21,7 @@ final class ScriptedPeer implements AutoCloseable {
     }
 
     void say(String... texts) throws IOException {
-        socket.getOutputStream().write((String.join("\r\n", texts).replace('\'', '"') + "\r\n").getBytes(UTF_8));
+        raw.say(String.join("\r\n", texts).replace('\'', '"'));
     }
 
     /** Sends an empty message to each subject. */
@@ -27,41 +31,24 @@ final class ScriptedPeer implements AutoCloseable {
         }
     }
 
-    /** The next line that is neither a PING nor an empty payload; null at the end of the link. */
     String readLine() throws IOException {
-        String line = lines.readLine();
-        while ("PING".equals(line) || "".equals(line)) {
-            line = lines.readLine();
-        }
-        return line == null ? null : line.replace('"', '\'');
-    }
-
-    /** The lines before the first one that starts with this text. */
-    List<String> readUntil(String start) throws IOException {
-        List<String> before = new ArrayList<>();
-        while (true) {
-            String line = readLine();
-            assertThat(line).as("%s after %s", start, before).isNotNull();
-            if (line.startsWith(start)) {
-                return before;
-            }
-            before.add(line);
-        }
+        String line = raw.readLine();
+        assertThat(line).as("a line before the end of the link").isNotNull();
+        return line.isEmpty() ? readLine() : requoted(line);
     }
 
     /** Returns when the node has acted on all that was sent, with the lines that it has sent meanwhile. */
     List<String> sync() throws IOException {
-        say("PING");
-        return readUntil("PONG");
+        return raw.roundTrip().stream().map(ScriptedPeer::requoted).toList();
     }
 
     /** The lines up to the end of the link. */
     List<String> readAll() throws IOException {
-        List<String> all = new ArrayList<>();
-        for (String line = readLine(); line != null; line = readLine()) {
-            all.add(line);
-        }
-        return all;
+        return raw.readToEnd().stream().map(ScriptedPeer::requoted).toList();
+    }
+
+    private static String requoted(String line) {
+        return line.replace('"', '\'');
     }
 
     /** The marker of the node for loop detection, among its lines. */
@@ -75,6 +62,6 @@ final class ScriptedPeer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        raw.close();
     }
 }

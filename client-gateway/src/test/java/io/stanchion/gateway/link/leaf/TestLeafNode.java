@@ -1,5 +1,23 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.security.Authenticator;
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.stanchion.gateway.net.GatewayConfig;
+import java.io.IOException;
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.link.status.LinkStatus;
+import java.util.List;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Subject;
+import io.netty.buffer.Unpooled;
+
 /** One node with leaf links, without a mesh and without streaming. */
 final class TestLeafNode implements AutoCloseable {
     private final Accounts accounts = new Accounts();
@@ -18,9 +36,8 @@ final class TestLeafNode implements AutoCloseable {
                 .authenticator(clients)
                 .build();
         server = NatsServer.start(gateway, accounts, () -> false, () -> true);
-        context = new LinkContext(server, facts);
+        context = new LinkContext(server, facts, () -> cluster, () -> cluster);
         leafNodes = new LeafNodes(context, config);
-        context.nameCluster(cluster, cluster);
         context.serving().assign(hub -> 1);
         leafNodes.open();
     }
@@ -55,7 +72,7 @@ final class TestLeafNode implements AutoCloseable {
 
     /** The IDs of the established links. */
     List<Long> links() {
-        return context.links().statuses().stream().map(LinkStatus::id).toList();
+        return context.links().statuses(LinkProtocol.LEAF).stream().map(LinkStatus::id).toList();
     }
 
     void changeClients(Authenticator clients) throws IOException {
@@ -89,7 +106,7 @@ final class TestLeafNode implements AutoCloseable {
         if (!isClosed) {
             isClosed = true;
             leafNodes.close();
-            context.close();
+            context.closeLinks();
             server.close();
         }
     }
