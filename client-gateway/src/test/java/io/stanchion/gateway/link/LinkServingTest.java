@@ -244,6 +244,11 @@ class LinkServingTest {
         }
 
         @Override
+        public List<Subject> requests() {
+            return List.of(exclusiveSubject());
+        }
+
+        @Override
         public boolean isRequest(Subject subject) {
             return subject.equals(exclusiveSubject());
         }
