@@ -109,7 +109,8 @@ final class LinkLogin {
 
     /** Answers late, as for a client: the delay slows down guessing, and hides whether a password was compared. */
     void refuseFor(String reason) {
-        gateway.failedLogins().write(link.ip(), link + " - authentication error" + (reason.isEmpty() ? "" : " - " + reason));
+        gateway.failedLogins()
+                .write(link.ip(), link + " - authentication error" + (reason.isEmpty() ? "" : " - " + reason));
         stop();
         link.pauseReading();
         long passedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - checkStartNanos);

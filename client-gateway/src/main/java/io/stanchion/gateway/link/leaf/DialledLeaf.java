@@ -143,7 +143,8 @@ final class DialledLeaf implements Dialect {
         discover(info);
         Account account = context.accounts().named(remote.account());
         traffic = new LeafTraffic(link, account, "", new DialledRules(account, remote, hubImports, hubExports), loops);
-        // Not named by its URLs, which may differ between our nodes: under two names, two nodes would store each publish.
+        // Not named by its URLs, which may differ between our nodes: under two names, two nodes would store each
+        // publish.
         served = context.serving().open(link, Hop.HUB, remote.account(), identity.serverName());
         traffic.start(served);
         hub.onEstablished();
@@ -153,8 +154,7 @@ final class DialledLeaf implements Dialect {
     private void onLaterInfo(LinkJson info) {
         discover(info);
         boolean hasPermissions = info.has("import") || info.has("export");
-        if (hasPermissions
-                && !(hubImports.equals(info.rules("import")) && hubExports.equals(info.rules("export")))) {
+        if (hasPermissions && !(hubImports.equals(info.rules("import")) && hubExports.equals(info.rules("export")))) {
             link.fail("the hub has changed the permissions of this link", "", CloseReason.CLIENT_CLOSED);
         }
     }

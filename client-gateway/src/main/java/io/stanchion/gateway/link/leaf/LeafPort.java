@@ -32,7 +32,10 @@ final class LeafPort {
      *
      * @param users null if spokes log in like clients
      */
-    record Settings(LeafConfig config, @Nullable ServerTls tls, @Nullable Authenticator users) {}
+    record Settings(
+            LeafConfig config,
+            @Nullable ServerTls tls,
+            @Nullable Authenticator users) {}
 
     /** Reserves the port. */
     LeafPort(LinkContext context, Settings settings, Function<String, LoopDetector> loopDetectors) throws IOException {
@@ -55,8 +58,12 @@ final class LeafPort {
     static Settings load(LeafConfig config) throws IOException {
         TlsSettings tls = config.listener().tls();
         LeafConfig.Authorization own = config.listener().authorization();
-        return new Settings(config, tls.isOn() ? ServerTls.load(tls, "leafnodes.tls") : null,
-                own.users().isEmpty() ? null : new Authenticator(own.users(), "", own.timeoutMillis(), ConnectionType.LEAFNODE));
+        return new Settings(
+                config,
+                tls.isOn() ? ServerTls.load(tls, "leafnodes.tls") : null,
+                own.users().isEmpty()
+                        ? null
+                        : new Authenticator(own.users(), "", own.timeoutMillis(), ConnectionType.LEAFNODE));
     }
 
     synchronized void open() throws IOException {

@@ -122,7 +122,18 @@ public record LeafRemote(
         }
 
         public LeafRemote build() {
-            return new LeafRemote(urls, account, credentialsFile, nkeySeed, tls, denyImports, denyExports, noRandomize, ignoresDiscoveredServers, firstInfoTimeoutMillis, dialTimeoutMillis);
+            return new LeafRemote(
+                    urls,
+                    account,
+                    credentialsFile,
+                    nkeySeed,
+                    tls,
+                    denyImports,
+                    denyExports,
+                    noRandomize,
+                    ignoresDiscoveredServers,
+                    firstInfoTimeoutMillis,
+                    dialTimeoutMillis);
         }
     }
 }

@@ -62,7 +62,8 @@ final class LeafSubjects {
         }
         return (allow == null || allow.stream().anyMatch(entry -> overlap(entry.pattern(), pattern)))
                 && rules.deny().stream()
-                        .noneMatch(entry -> entry.group() == null && entry.pattern().covers(pattern));
+                        .noneMatch(entry ->
+                                entry.group() == null && entry.pattern().covers(pattern));
     }
 
     private static boolean namesGroup(List<Entry> entries, Subject pattern) {

@@ -38,7 +38,8 @@ record SpokeHello(String serverId, String name, String cluster, String remoteAcc
                 name,
                 cluster.isEmpty() ? name.replace(' ', '_') : cluster,
                 LinkIdentity.printable(connect.text("remote_account")),
-                connect.texts("deny_pub").stream().limit(DENIED_IMPORTS_MAX)
+                connect.texts("deny_pub").stream()
+                        .limit(DENIED_IMPORTS_MAX)
                         .map(Subject::of)
                         .filter(Subject::isPattern)
                         .toList());

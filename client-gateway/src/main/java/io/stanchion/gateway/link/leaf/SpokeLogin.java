@@ -113,8 +113,8 @@ final class SpokeLogin {
             link.failLoginFor(String.valueOf(refusal.getMessage()));
             return;
         }
-        var unused = accountFetch.thenAccept(failure ->
-                link.execute(failure.isEmpty() ? checkAgain : () -> link.failLoginFor(refusal.getMessage() + ": " + failure)));
+        var unused = accountFetch.thenAccept(failure -> link.execute(
+                failure.isEmpty() ? checkAgain : () -> link.failLoginFor(refusal.getMessage() + ": " + failure)));
     }
 
     /** Looks the user up again, after a change of the configuration or of a JWT. Closes the link, and returns false, if it may not stay. */
@@ -181,8 +181,7 @@ final class SpokeLogin {
 
     /** The limits of the account, lowered by those of the JWT. */
     AccountRules.Limits limits() {
-        AccountRules.Limits account =
-                context.accounts().named(user().account()).limits();
+        AccountRules.Limits account = context.accounts().named(user().account()).limits();
         JwtPrincipal.Limits jwt = principal == null ? JwtPrincipal.Limits.NONE : principal.limits();
         return new AccountRules.Limits(
                 account.connectionsMax(),

@@ -1,32 +1,32 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
-import io.stanchion.gateway.security.Authenticator;
-import org.junit.jupiter.api.AutoClose;
-import io.stanchion.gateway.core.ChannelPermissions;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.io.IOException;
-import java.util.List;
-import io.stanchion.proto.Login;
-import java.util.Map;
-import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.link.NodeFacts;
-import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.Scope;
-import java.util.Set;
-import java.util.stream.Stream;
-import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.SubjectRules;
-import org.junit.jupiter.api.Test;
-import io.stanchion.gateway.security.tls.TlsSettings;
-import io.netty.buffer.Unpooled;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.rules;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.users;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.ChannelPermissions;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.proto.Login;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 /** What crosses the link of a spoke that ignores what it is told. */
 class AcceptedLeafTest {
@@ -79,7 +79,8 @@ class AcceptedLeafTest {
         ScriptedPeer spoke = link("edge", ",'deny_pub':['prices.old']");
         spoke.say("LS+ orders", "LS+ prices.secret");
         spoke.sync();
-        assertThat(hub.hasInterest("orders") || hub.hasInterest("prices.secret")).isFalse();
+        assertThat(hub.hasInterest("orders") || hub.hasInterest("prices.secret"))
+                .isFalse();
         spoke.say("LS+ >");
         spoke.sync();
 
@@ -149,7 +150,11 @@ class AcceptedLeafTest {
         hub.router().guardWith(new FixedStreamingGuard(List.of(publishes)));
         List<String> users = new CopyOnWriteArrayList<>();
         hub.router()
-                .subscribe(publishes, null, Scope.SERVICE, request -> users.add(request.sender().user()));
+                .subscribe(
+                        publishes,
+                        null,
+                        Scope.SERVICE,
+                        request -> users.add(request.sender().user()));
         return users;
     }
 

@@ -1,29 +1,29 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.security.Authenticator;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.net.InetAddress;
-import io.stanchion.gateway.link.status.LinkServiceStatus;
-import java.util.List;
-import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
-import io.stanchion.gateway.core.Nuid;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.net.ServerSocket;
-import java.util.stream.Stream;
-import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.subjects;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.security.Authenticator;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** This node as the spoke of a scripted hub. */
 class DialledLeafTest {
@@ -74,9 +74,8 @@ class DialledLeafTest {
 
     @Test
     void shouldEnforceItsDenyListsAgainstAHubThatIgnoresThem() throws Exception {
-        spoke = network.spoke(remote(port.getLocalPort())
-                .denyImports(subjects("admin.>"))
-                .denyExports(subjects("till.>")));
+        spoke = network.spoke(
+                remote(port.getLocalPort()).denyImports(subjects("admin.>")).denyExports(subjects("till.>")));
         List<String> received = spoke.subscribe(">");
         spoke.subscribe("admin.stop");
         ScriptedPeer hub = accept(port, "");

@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link.leaf;
 
-import java.util.List;
-import io.stanchion.proto.Login;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.proto.Recipient;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
+import java.util.List;
 
 /** A streaming service with these requests, without sessions, that permits every delivery. */
 record FixedStreamingGuard(List<Subject> requests) implements StreamingGuard {

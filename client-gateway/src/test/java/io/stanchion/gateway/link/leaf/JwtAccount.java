@@ -1,20 +1,21 @@
 package io.stanchion.gateway.link.leaf;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
-import io.stanchion.gateway.security.Authenticator;
-import java.time.Clock;
-import java.nio.file.Files;
-import java.io.IOException;
 import io.stanchion.gateway.security.jwt.Issuer;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
-import io.stanchion.gateway.security.JwtException;
-import java.util.List;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
-import java.nio.file.Path;
-import java.util.Set;
-import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Set;
 
 /** An operator with one account and one user. */
 final class JwtAccount {

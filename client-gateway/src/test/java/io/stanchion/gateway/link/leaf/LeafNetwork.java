@@ -1,26 +1,27 @@
 package io.stanchion.gateway.link.leaf;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import io.stanchion.gateway.security.Authenticator;
-import io.stanchion.gateway.link.leaf.LeafConfig.Authorization;
-import java.util.Deque;
-import java.io.IOException;
-import io.stanchion.gateway.link.LinkUrl;
-import java.util.List;
-import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+
 import io.nats.client.Options;
-import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.testkit.ReferenceServer;
-import java.util.Set;
-import java.util.stream.Stream;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
-import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.link.leaf.LeafConfig.Authorization;
+import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Starts the servers, clients and sockets of one test, and closes them in reverse order. */
 final class LeafNetwork implements AutoCloseable {

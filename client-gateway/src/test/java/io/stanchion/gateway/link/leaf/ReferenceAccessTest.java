@@ -1,41 +1,5 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.security.Authenticator;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.io.IOException;
-import io.stanchion.gateway.security.jwt.Issuer;
-import java.util.List;
-import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
-import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.gateway.security.tls.TlsIdentity.Named;
-import io.nats.client.Nats;
-import io.stanchion.gateway.security.Nkey;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.gateway.security.Password;
-import java.nio.file.Path;
-import io.stanchion.gateway.core.Permissions;
-import io.stanchion.testkit.ReferenceServer;
-import java.util.Set;
-import io.stanchion.testkit.Soak;
-import io.stanchion.gateway.core.Subject;
-import io.nats.client.Subscription;
-import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.stanchion.gateway.security.TestKeys;
-import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.security.User;
-import io.stanchion.testkit.ReferenceServer.Version;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
@@ -44,6 +8,42 @@ import static io.stanchion.gateway.link.leaf.LeafNetwork.subjects;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.users;
 import static io.stanchion.gateway.link.leaf.TestClient.received;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Nats;
+import io.nats.client.Subscription;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.jwt.Issuer;
+import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.TlsIdentity.Named;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Soak;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Logins, TLS, permissions and loops between one node and a real server. NKeys and TLS before INFO need a server newer than 2.9. */
 @Soak
@@ -83,7 +83,10 @@ class ReferenceAccessTest {
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldAcceptASpokeWithTheRightPasswordOnly(Version version) throws Exception {
-        TestLeafNode hub = network.node("hub", Authenticator.OPEN, hubConfig(TlsSettings.OFF, user("edge", Permissions.ALL).in("SHOP")));
+        TestLeafNode hub = network.node(
+                "hub",
+                Authenticator.OPEN,
+                hubConfig(TlsSettings.OFF, user("edge", Permissions.ALL).in("SHOP")));
 
         dial(version, "edge:wrong@", hub, "").awaitLog("Authorization Violation");
         assertThat(hub.links()).isEmpty();
@@ -94,12 +97,14 @@ class ReferenceAccessTest {
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldLogInWithAPasswordOnceAReloadHasCorrectedIt(Version version) throws Exception {
-        ReferenceServer hub = network.referenceHub(version, port, "authorization { user: edge, password: \"p@ss\" }", "");
+        ReferenceServer hub =
+                network.referenceHub(version, port, "authorization { user: edge, password: \"p@ss\" }", "");
         TestLeafNode spoke = network.spoke(remote("edge:wrong@127.0.0.1:" + port));
         hub.awaitLog("authentication error");
 
         spoke.leafNodes()
-                .reconfigure(config(Listener.OFF, remote("edge:p%40ss@127.0.0.1:" + port).build()));
+                .reconfigure(config(
+                        Listener.OFF, remote("edge:p%40ss@127.0.0.1:" + port).build()));
 
         assertLinked(spoke, Account.GLOBAL, hub);
     }
@@ -110,7 +115,8 @@ class ReferenceAccessTest {
         assertLinked(ourHub, Account.GLOBAL, dial(Version.LATEST, "t0ken@", ourHub, ""));
 
         ReferenceServer hub = network.referenceHub(Version.LATEST, port, "", "authorization { token: t0ken }");
-        TestClient far = network.add(new TestClient(TestClient.options(hub.port()).token("t0ken".toCharArray())));
+        TestClient far =
+                network.add(new TestClient(TestClient.options(hub.port()).token("t0ken".toCharArray())));
         assertLinked(network.spoke(remote("t0ken@127.0.0.1:" + port)), Account.GLOBAL, far);
     }
 
@@ -121,7 +127,8 @@ class ReferenceAccessTest {
         TestLeafNode ourHub = network.node("hub", Authenticator.OPEN, hubConfig(TlsSettings.OFF, edge));
         assertLinked(ourHub, Account.GLOBAL, dial(Version.LATEST, "", ourHub, "nkey: " + key.seed()));
 
-        ReferenceServer hub = network.referenceHub(Version.LATEST, port, "authorization { nkey: " + key.id() + " }", "");
+        ReferenceServer hub =
+                network.referenceHub(Version.LATEST, port, "authorization { nkey: " + key.id() + " }", "");
         assertLinked(network.spoke(remote(port).nkeySeed(key.seed())), Account.GLOBAL, hub);
     }
 
@@ -155,7 +162,8 @@ class ReferenceAccessTest {
 
         account.writeCredentials(file);
 
-        TestClient far = network.add(new TestClient(TestClient.options(hub.port()).authHandler(Nats.credentials(client))));
+        TestClient far =
+                network.add(new TestClient(TestClient.options(hub.port()).authHandler(Nats.credentials(client))));
         assertLinked(spoke, Account.GLOBAL, far);
     }
 
@@ -182,20 +190,28 @@ class ReferenceAccessTest {
 
     @ParameterizedTest
     @CsvSource({"V2_9, false", "LATEST, false", "LATEST, true"})
-    void shouldDialWithTlsAndRefuseAHubWithAnUntrustedCertificate(Version version, boolean isTlsFirst) throws Exception {
-        ReferenceServer hub = network.referenceHub(version, port, tlsBlock(hubKeys, spokeKeys, isTlsFirst, "verify: true"), "");
+    void shouldDialWithTlsAndRefuseAHubWithAnUntrustedCertificate(Version version, boolean isTlsFirst)
+            throws Exception {
+        ReferenceServer hub =
+                network.referenceHub(version, port, tlsBlock(hubKeys, spokeKeys, isTlsFirst, "verify: true"), "");
         TestLeafNode spoke = network.spoke(tlsRemote(spokeKeys, isTlsFirst));
         hub.awaitLog("handshake error");
         assertThat(spoke.links()).isEmpty();
 
-        spoke.leafNodes().reconfigure(config(Listener.OFF, tlsRemote(hubKeys, isTlsFirst).build()));
+        spoke.leafNodes()
+                .reconfigure(config(Listener.OFF, tlsRemote(hubKeys, isTlsFirst).build()));
 
         assertLinked(spoke, Account.GLOBAL, hub);
     }
 
     private static String tlsBlock(TestKeys own, TestKeys trusted, boolean isFirst, String more) throws Exception {
         return "tls { cert_file: \"%s\", key_file: \"%s\", ca_file: \"%s\", timeout: 30\n%s\n%s }"
-                .formatted(own.certificateFile(), own.keyFile(), trusted.certificateFile(), isFirst ? "handshake_first: true" : "", more);
+                .formatted(
+                        own.certificateFile(),
+                        own.keyFile(),
+                        trusted.certificateFile(),
+                        isFirst ? "handshake_first: true" : "",
+                        more);
     }
 
     private LeafRemote.Builder tlsRemote(TestKeys trusted, boolean isFirst) throws Exception {
@@ -210,9 +226,11 @@ class ReferenceAccessTest {
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldBoundASpokeByThePermissionsOfItsUserAndByItsDenyLists(Version version) throws Exception {
-        Permissions restricted = new Permissions(rules("up.*, sync.*, _INBOX.>, !up.secret"), rules("down.*, sync.*, _INBOX.>, !down.secret"), 0, 0);
+        Permissions restricted = new Permissions(
+                rules("up.*, sync.*, _INBOX.>, !up.secret"), rules("down.*, sync.*, _INBOX.>, !down.secret"), 0, 0);
         TestLeafNode hub = network.hub(users(user("edge", restricted), user("ann", Permissions.ALL)));
-        ReferenceServer spoke = dial(version, "edge:secret@", hub, "deny_exports: [up.local], deny_imports: [down.local]");
+        ReferenceServer spoke =
+                dial(version, "edge:secret@", hub, "deny_exports: [up.local], deny_imports: [down.local]");
 
         assertBounded(hub, network.client(hub.clientPort(), "ann"), network.client(spoke.port()));
     }

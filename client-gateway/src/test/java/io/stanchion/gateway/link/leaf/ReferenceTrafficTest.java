@@ -1,45 +1,44 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.account.AccountRules;
-import org.junit.jupiter.params.provider.Arguments;
-import io.stanchion.gateway.security.Authenticator;
-import org.junit.jupiter.api.AutoClose;
-import io.nats.client.Dispatcher;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.nats.client.impl.Headers;
-import io.stanchion.gateway.core.account.Import;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
-import io.stanchion.testkit.LoopbackPorts;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.stanchion.gateway.core.Permissions;
-import io.stanchion.testkit.ReferenceServer;
-import io.stanchion.testkit.Soak;
-import java.util.stream.Stream;
-import io.stanchion.gateway.core.SubjectMapping;
-import io.nats.client.Subscription;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import org.junit.jupiter.api.io.TempDir;
-import io.stanchion.testkit.ReferenceServer.Version;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.users;
 import static io.stanchion.gateway.link.leaf.TestClient.received;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.nats.client.JetStreamSubscription;
+import io.nats.client.Dispatcher;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
 import io.nats.client.PullSubscribeOptions;
 import io.nats.client.PushSubscribeOptions;
+import io.nats.client.Subscription;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
+import io.nats.client.impl.Headers;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Soak;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Interest and messages between one node and a real server, in both roles. */
 class ReferenceTrafficTest {
@@ -67,7 +66,8 @@ class ReferenceTrafficTest {
     private void link(Version version, Role role, String more) throws Exception {
         if (role == Role.HUB) {
             node = network.hub(Authenticator.OPEN);
-            reference = network.referenceSpoke(version, "{ url: \"nats-leaf://127.0.0.1:%d\" }".formatted(node.leafPort()), more);
+            reference = network.referenceSpoke(
+                    version, "{ url: \"nats-leaf://127.0.0.1:%d\" }".formatted(node.leafPort()), more);
         } else {
             int port = LoopbackPorts.free(1);
             reference = network.referenceHub(version, port, "", more);
@@ -161,8 +161,9 @@ class ReferenceTrafficTest {
 
     private static void assertQueuesServed(TestClient from, TestClient to, String subject) throws Exception {
         Subscription own = from.nats().subscribe(subject, "both");
-        List<Subscription> others =
-                Stream.generate(() -> to.nats().subscribe(subject, "both")).limit(5).toList();
+        List<Subscription> others = Stream.generate(() -> to.nats().subscribe(subject, "both"))
+                .limit(5)
+                .toList();
         Subscription one = to.nats().subscribe(subject, "far");
         Subscription two = to.nats().subscribe(subject, "far");
         Subscription plain = to.nats().subscribe(subject);
@@ -179,7 +180,10 @@ class ReferenceTrafficTest {
         own.unsubscribe();
         from.publish(subject);
         from.syncWith(to);
-        assertThat(others.stream().mapToLong(Subscription::getPendingMessageCount).sum()).isOne();
+        assertThat(others.stream()
+                        .mapToLong(Subscription::getPendingMessageCount)
+                        .sum())
+                .isOne();
     }
 
     @Soak
@@ -187,7 +191,9 @@ class ReferenceTrafficTest {
     @EnumSource(Version.class)
     void shouldShareAQueueAmongSpokesByWeightsThatFollowEachJoinAndLeave(Version version) throws Exception {
         link(version, Role.HUB, "");
-        TestClient second = network.client(network.referenceSpoke(version, "{ url: \"nats-leaf://127.0.0.1:%d\" }".formatted(node.leafPort()), "").port());
+        TestClient second = network.client(
+                network.referenceSpoke(version, "{ url: \"nats-leaf://127.0.0.1:%d\" }".formatted(node.leafPort()), "")
+                        .port());
 
         assertSharedByWeight(near, far, second);
     }
@@ -202,21 +208,24 @@ class ReferenceTrafficTest {
         far = network.client(reference.port());
         far.syncWith(near);
 
-        List<Subscription> members =
-                Stream.generate(() -> near.nats().subscribe("work", "q")).limit(3).toList();
+        List<Subscription> members = Stream.generate(() -> near.nats().subscribe("work", "q"))
+                .limit(3)
+                .toList();
         members.forEach(Subscription::unsubscribe);
         far.syncWith(near);
 
         assertThat(reference.log().lines().filter(line -> line.contains("<<- [LS") && line.contains(" work ")))
                 .map(line -> line.replaceAll(".*\\[(LS.*)]", "$1"))
-                .containsExactly("LS+ work q 1", "LS+ work q 2", "LS+ work q 3", "LS+ work q 2", "LS+ work q 1", "LS- work q");
+                .containsExactly(
+                        "LS+ work q 1", "LS+ work q 2", "LS+ work q 3", "LS+ work q 2", "LS+ work q 1", "LS- work q");
     }
 
     /** The bounds are more than seven standard deviations from the expected values. */
     private static void assertSharedByWeight(TestClient from, TestClient heavy, TestClient light) throws Exception {
         Subscription single = light.nats().subscribe("work", "q");
-        List<Subscription> many =
-                Stream.generate(() -> heavy.nats().subscribe("work", "q")).limit(9).toList();
+        List<Subscription> many = Stream.generate(() -> heavy.nats().subscribe("work", "q"))
+                .limit(9)
+                .toList();
         assertThat(shareOf(single, from, heavy, light)).isBetween(30, 170);
 
         many.subList(1, 9).forEach(Subscription::unsubscribe);
@@ -239,8 +248,8 @@ class ReferenceTrafficTest {
     void shouldKeepAccountsApartAndAnswerAFarRequestToAnImportedServiceOnce(Version version, Role role)
             throws Exception {
         linkTwoAccounts(version, role);
-        Import service = new Import(
-                Import.Kind.SERVICE, "X", SubjectMapping.of("quote", "quote"), Import.Responses.DEFAULT);
+        Import service =
+                new Import(Import.Kind.SERVICE, "X", SubjectMapping.of("quote", "quote"), Import.Responses.DEFAULT);
         node.server().change("A", new AccountRules(AccountRules.Limits.NONE, List.of(service)));
         near = network.client(node.clientPort(), "a");
         far = network.client(reference.port(), "a");
@@ -317,13 +326,18 @@ class ReferenceTrafficTest {
                         .build());
         near.syncWith(far);
         var jetStream = near.nats()
-                .jetStream(JetStreamOptions.builder().domain("far").requestTimeout(TIMEOUT).build());
+                .jetStream(JetStreamOptions.builder()
+                        .domain("far")
+                        .requestTimeout(TIMEOUT)
+                        .build());
         jetStream.publish("orders.new", new byte[1]);
 
         JetStreamSubscription pushed = jetStream.subscribe(
-                "orders.*", PushSubscribeOptions.builder().stream("ORDERS").durable("push").build());
+                "orders.*",
+                PushSubscribeOptions.builder().stream("ORDERS").durable("push").build());
         JetStreamSubscription pulled = jetStream.subscribe(
-                "orders.*", PullSubscribeOptions.builder().stream("ORDERS").durable("pull").build());
+                "orders.*",
+                PullSubscribeOptions.builder().stream("ORDERS").durable("pull").build());
         pulled.pull(1);
 
         for (JetStreamSubscription consumer : List.of(pushed, pulled)) {

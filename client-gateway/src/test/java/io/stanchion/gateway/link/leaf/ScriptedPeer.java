@@ -1,11 +1,12 @@
 package io.stanchion.gateway.link.leaf;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.gateway.link.RawPeer;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.List;
-import io.stanchion.gateway.link.RawPeer;
 import java.net.Socket;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
 
 /** The other end of a leaf link. JSON is written and read with {@code '} in place of {@code "}, and empty payloads are skipped. */
 final class ScriptedPeer implements AutoCloseable {

@@ -1,36 +1,36 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.AccountRules;
-import io.stanchion.gateway.security.Authenticator;
-import io.stanchion.gateway.link.leaf.LeafConfig.Authorization;
-import org.junit.jupiter.api.AutoClose;
-import io.stanchion.gateway.security.User.ConnectionType;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.gateway.security.Password;
-import io.stanchion.gateway.core.Permissions;
-import java.util.Set;
-import io.stanchion.testkit.Soak;
-import io.stanchion.gateway.core.SubjectRules;
-import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
-import org.junit.jupiter.api.Test;
-import io.stanchion.gateway.security.tls.TlsSettings;
-import java.util.function.UnaryOperator;
-import io.stanchion.gateway.security.User;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import static io.stanchion.gateway.link.leaf.LeafNetwork.LOOPBACK;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.rules;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.users;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.link.leaf.LeafConfig.Authorization;
+import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.testkit.Soak;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who may link to this node as a spoke, and for how long. */
 class SpokeLoginTest {

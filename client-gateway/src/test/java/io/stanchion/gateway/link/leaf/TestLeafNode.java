@@ -1,22 +1,22 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.security.Authenticator;
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.stanchion.gateway.net.GatewayConfig;
-import java.io.IOException;
-import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.wire.LinkProtocol;
-import io.stanchion.gateway.link.status.LinkStatus;
-import java.util.List;
+import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.net.NatsServer;
-import io.stanchion.gateway.link.NodeFacts;
-import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
-import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.status.LinkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.Authenticator;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** One node with leaf links, without a mesh and without streaming. */
 final class TestLeafNode implements AutoCloseable {
@@ -72,7 +72,9 @@ final class TestLeafNode implements AutoCloseable {
 
     /** The IDs of the established links. */
     List<Long> links() {
-        return context.links().statuses(LinkProtocol.LEAF).stream().map(LinkStatus::id).toList();
+        return context.links().statuses(LinkProtocol.LEAF).stream()
+                .map(LinkStatus::id)
+                .toList();
     }
 
     void changeClients(Authenticator clients) throws IOException {
