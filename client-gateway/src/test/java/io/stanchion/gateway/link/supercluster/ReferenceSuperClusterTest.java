@@ -14,6 +14,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
@@ -32,6 +33,7 @@ import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -296,21 +298,22 @@ class ReferenceSuperClusterTest {
     void shouldLetAClientUseAJetStreamInAnotherCluster(Version version, @TempDir Path directory) throws Exception {
         ReferenceServer far = startJetStream(version, directory);
         Connection owner = resources.connect(far.port(), "A");
-        JetStreamManagement streams = owner.jetStreamManagement();
+        // A request before the election of a leader gets no response, so requests are short and repeated.
+        JetStreamManagement streams = owner.jetStreamManagement(JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(2)).build());
         StreamConfiguration orders = StreamConfiguration.builder()
                 .name("ORDERS")
                 .subjects("orders.*")
                 .storageType(StorageType.Memory)
                 .build();
         await().ignoreExceptions().until(() -> streams.addStream(orders) != null);
-        streams.addOrUpdateConsumer(
-                "ORDERS", ConsumerConfiguration.builder().durable("pull").build());
-        streams.addOrUpdateConsumer(
+        await().ignoreExceptions().until(() -> streams.addOrUpdateConsumer(
+                "ORDERS", ConsumerConfiguration.builder().durable("pull").build()) != null);
+        await().ignoreExceptions().until(() -> streams.addOrUpdateConsumer(
                 "ORDERS",
                 ConsumerConfiguration.builder()
                         .durable("push")
                         .deliverSubject("pushed")
-                        .build());
+                        .build()) != null);
         TestNode near = named("near").dialling("far", farPort).start(resources);
         Connection client = connect(near, far, "A").near;
 
@@ -325,8 +328,7 @@ class ReferenceSuperClusterTest {
             assertThat(each.getReplyTo()).startsWith("$JS.ACK.").doesNotContain("@");
             each.ack();
             String consumer = each.metaData().getConsumer();
-            await().until(() ->
-                    streams.getConsumerInfo("ORDERS", consumer).getAckFloor().getStreamSequence() == 1);
+            await().ignoreExceptions().until(() -> streams.getConsumerInfo("ORDERS", consumer).getAckFloor().getStreamSequence() == 1);
         }
 
         imports(near, Account.SYSTEM, "$JS.API.>", new Import.Responses(false, TIMEOUT_MILLIS, true));
