@@ -1,5 +1,7 @@
 package io.stanchion.node.cli;
 
+import io.stanchion.node.config.settings.Setting.Section;
+
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.cli.process.EndpointFile;
 import io.stanchion.node.cli.process.ProcessFiles;
@@ -63,6 +65,8 @@ final class ConfigReloader {
             HeapRequirement.check(next);
             refuseSwitchOfPartitioning(next);
             Set<String> changed = changed(next);
+            refuseRestartOfLinks(changed, next);
+            next.links().checkFiles();
             Set<ReloadScope> reached = EnumSet.noneOf(ReloadScope.class);
             changed.forEach(key -> reached.add(scopeOf(key, next)));
             // First, because it fails if a certificate is unusable, and then nothing changes.
@@ -80,6 +84,7 @@ final class ConfigReloader {
                     || mayHaveNewCertificate) {
                 node.reconfigureClients(next);
             }
+            node.reconfigureLinks(next); // always, and after the clients: links use their users and inherit their timeouts
             if (reached.contains(ReloadScope.FILES)) {
                 files.replace(next.files());
             }
@@ -120,6 +125,15 @@ final class ConfigReloader {
     private void refuseSwitchOfPartitioning(NodeConfig next) throws IOException {
         if (next.streaming().partitioning() != started.streaming().partitioning()) {
             throw new IOException("streaming.partitioning has changed; restart this node to put that in force");
+        }
+    }
+
+    /** The file was checked with its own ports. A port that it no longer has would stay open, perhaps without the new logins. */
+    private void refuseRestartOfLinks(Set<String> changed, NodeConfig next) throws IOException {
+        for (String key : changed) {
+            if (Section.isOfLinks(key) && scopeOf(key, next) == ReloadScope.RESTART) {
+                throw new IOException(key + " has changed; restart this node to put that in force");
+            }
         }
     }
 

@@ -1,5 +1,8 @@
 package io.stanchion.node.cli;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.cli.process.EndpointFile;
@@ -21,6 +24,21 @@ class ConfigReloaderTest {
                 streaming { cluster { node_id: a, peers: ["a=127.0.0.1:6222", "b=127.0.0.1:6232"] %s } }
                 """.formatted(top, cluster));
         return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load("-c", file.toString())).config();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            leaf { port: 1 }               | leaf { port: 2 }                       | leafnodes.port
+            gateway { name: a, port: 1 }   | gateway { name: b, port: 1 }           | gateway.name
+            gateway { name: a, port: 1 }   | debug: true                            | gateway.name
+            cluster { port: 1 }            | cluster { port: 1, nats_routes: true } | cluster.nats_routes
+            """)
+    void shouldRefuseAChangeOfThePortsAndNamesOfLinks(String before, String after, String key) throws Exception {
+        NodeConfig next = config(after, "");
+        ConfigReloader configReloader = new ConfigReloader(config(before, ""), () -> next, new EndpointFile());
+        configReloader.begin();
+
+        assertThat(configReloader.run(null, null)).startsWith(key + " has changed; restart this node");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.stanchion.node.config;
 
+import java.security.GeneralSecurityException;
+import io.stanchion.testkit.TestOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.security.tls.CertificateAuthority;
@@ -87,7 +89,7 @@ record RenderedChart(String manifests, Path directory) {
     }
 
     /** Writes the rendered configuration, and only the secrets that the pod mounts. Returns the name of the configuration file. */
-    String createFiles(String pod) throws IOException {
+    String createFiles(String pod) throws IOException, GeneralSecurityException {
         Path root = Files.createTempDirectory(directory, "pod");
         for (MatchResult mount : SECRET_MOUNT.matcher(pod).results().toList()) {
             createSecret(Files.createDirectories(root.resolve(mount.group(1))));
@@ -104,12 +106,16 @@ record RenderedChart(String manifests, Path directory) {
         return manifests.replaceFirst("(?s).*\n  " + Pattern.quote(name) + ": \\|\n(.*?\n) {0,2}\\S.*", "$1");
     }
 
-    private void createSecret(Path dir) throws IOException {
+    private void createSecret(Path dir) throws IOException, GeneralSecurityException {
         if (dir.endsWith("auth")) {
             String users = manifests.contains("authorization.conf: |")
                     ? file("authorization.conf")
                     : "authorization { users: [{user: ann, password: pw}] }";
             Files.writeString(dir.resolve("authorization.conf"), users);
+            return;
+        }
+        if (dir.toString().endsWith("-credentials")) {
+            Files.write(dir.resolve("user.creds"), new TestOperator().credentials());
             return;
         }
         Path issued = dir.resolve("issued");

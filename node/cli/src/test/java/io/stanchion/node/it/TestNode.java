@@ -139,6 +139,7 @@ final class TestNode {
         Files.writeString(file, change.apply(Files.readString(file)));
         ConfigLoader.Action action = new ConfigLoader(Program.STANCHION).load("-c", file.toString());
         node().orElseThrow().reconfigureClients(((ConfigLoader.Run) action).config());
+        node().orElseThrow().reconfigureLinks(((ConfigLoader.Run) action).config());
         node().orElseThrow().reconfigure(((ConfigLoader.Run) action).config());
     }
 

@@ -1,5 +1,7 @@
 package io.stanchion.node.server;
 
+import io.stanchion.node.server.link.NodeLinks;
+
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.cluster.ClusterLinks;
@@ -16,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the client port once this node can serve clients: it leads or follows a leader, has applied the committed entries, and is connected
+ * Opens the client port, and the links to other servers, once this node can serve clients: it leads or follows a leader, has applied the committed entries, and is connected
  * to the leader. Only then do the other nodes advertise it to their clients.
  *
  * <p>While the cluster waits for an import, the port stays closed.
@@ -46,6 +48,7 @@ final class ReadinessGate {
     private final RaftNode raft;
     private final ImportWait importWait;
     private final ClientServices clients;
+    private final NodeLinks serverLinks;
     private final ScheduledExecutorService timers;
     private final Runnable onOpen;
     private final NodeEvents events;
@@ -62,6 +65,7 @@ final class ReadinessGate {
             ClusterLinks links,
             LocalReplica replica,
             ClientServices clients,
+            NodeLinks serverLinks,
             ScheduledExecutorService timers,
             Runnable onOpen,
             NodeEvents events) {
@@ -70,6 +74,7 @@ final class ReadinessGate {
         this.raft = replica.raft();
         this.importWait = replica.importWait();
         this.clients = clients;
+        this.serverLinks = serverLinks;
         this.timers = timers;
         this.onOpen = onOpen;
         this.events = events;
@@ -129,6 +134,8 @@ final class ReadinessGate {
         String reason = isEarly ? "" : healthCheck.unreadyReason();
         if (reason.isEmpty() && !clients.isWarm()) {
             return "classes are being loaded";
+        } else if (reason.isEmpty() && !serverLinks.canOpen()) {
+            return "the log has no entry yet";
         } else if (!reason.isEmpty() || isEarly || raft.isLeader()) {
             return reason;
         }
@@ -151,6 +158,7 @@ final class ReadinessGate {
             Thread.currentThread().interrupt(); // the node is stopping
             return;
         }
+        serverLinks.open();
         importWait.logEnd();
         links.announce(clients.gateway().addresses());
         log.info("Server is ready");

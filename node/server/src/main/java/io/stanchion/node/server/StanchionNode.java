@@ -1,5 +1,7 @@
 package io.stanchion.node.server;
 
+import io.stanchion.node.server.link.NodeLinks;
+
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
@@ -57,6 +59,7 @@ public final class StanchionNode implements AutoCloseable {
     private final LocalReplica replica;
     private final ClusterMember member;
     private final ClientServices clients;
+    private final NodeLinks serverLinks;
     private final HealthCheck healthCheck;
     private final AdminService admin;
     private final int monitorPort;
@@ -110,6 +113,9 @@ public final class StanchionNode implements AutoCloseable {
         this.clients = new ClientServices(
                 config, storage.data().root(), accounts, links, replica, member, reports, lines, timers, closeStack);
 
+        this.serverLinks = closeStack.add(
+                "ports for links",
+                new NodeLinks(config, clients.gateway(), links.facts(), () -> replica.machine().view().originNanos()));
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),
                 replica.raft(),
@@ -177,11 +183,12 @@ public final class StanchionNode implements AutoCloseable {
         closeStack.add("log", replica.log()).start();
         closeStack.add("peers", links);
         clients.start();
-        certificates.start(clients.gateway(), links, clients.resolver());
+        closeStack.add("links", serverLinks); // once more, so that the links close before the gateway
+        certificates.start(clients.gateway(), links, serverLinks, clients.resolver());
         serveOperators();
         closeStack.add(LEADERSHIP_TRANSFER, this::transferLeadership);
 
-        ReadinessGate opening = new ReadinessGate(healthCheck, links, replica, clients, timers, this::onOpen, events);
+        ReadinessGate opening = new ReadinessGate(healthCheck, links, replica, clients, serverLinks, timers, this::onOpen, events);
         if (isReadySoon) {
             opening.begin(true);
         }
@@ -281,6 +288,11 @@ public final class StanchionNode implements AutoCloseable {
         clients.reconfigure(changed);
     }
 
+    /** Applies the settings of the links to other servers. Their addresses and names must be unchanged. Any thread. */
+    public void reconfigureLinks(NodeConfig changed) throws IOException {
+        serverLinks.reconfigure(changed.links());
+    }
+
     /** The port that clients connect to; 0 if they use an external NATS server. */
     public int clientPort() {
         return clients.gateway().port();
@@ -313,6 +325,7 @@ public final class StanchionNode implements AutoCloseable {
     public void drain(DrainDeadline drainDeadline) throws InterruptedException {
         healthCheck.markStopping();
         system.onLameDuck();
+        serverLinks.becomeLameDuck();
         new GracefulShutdown(
                         member::announceStopping,
                         clients.gateway(),

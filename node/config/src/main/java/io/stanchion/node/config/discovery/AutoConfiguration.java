@@ -79,7 +79,8 @@ public final class AutoConfiguration {
                         ClusterSettings.BOOTSTRAP,
                         ClusterSettings.BOOTSTRAP_EXPECT,
                         ClusterSettings.BOOTSTRAP_WAIT,
-                        ClusterSettings.SEEDS)
+                        ClusterSettings.SEEDS,
+ ClusterSettings.PEER_PORT)
                 .filter(setting -> !values.get(setting).equals(setting.defaultValue()))
                 .forEach(setting -> errors.warn(
                         values.locationOf(setting),
@@ -105,7 +106,7 @@ public final class AutoConfiguration {
                     "cannot be " + raftPort() + " with the peer port " + peerPort() + "; set it to a free port");
         }
         for (Setting<Integer> other :
-                List.of(Settings.PORT, Settings.HTTP_PORT, Settings.HTTPS_PORT, WebSocketSettings.PORT)) {
+                Settings.ports().keySet()) {
             int port = values.get(other);
             if (port == peerPort() || port == raftPort()) {
                 errors.add(
@@ -184,7 +185,9 @@ public final class AutoConfiguration {
      * differ, so the port is derived from that path. It stays the same if the disk is replaced.
      */
     private int peerPort() {
-        if (block.listen().port() != 0) {
+        if (values.isSet(ClusterSettings.PEER_PORT)) {
+            return values.get(ClusterSettings.PEER_PORT);
+        } else if (block.listen().port() != 0) {
             return block.listen().port();
         } else if (values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
             return NatsClusterBlock.DEFAULT_PORT;

@@ -1,5 +1,7 @@
 package io.stanchion.node.config.loader;
 
+import io.stanchion.node.config.link.RouteSettings;
+
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.PeerSecurity;
@@ -179,6 +181,7 @@ public final class ConfigLoader {
         if (!errors.isIncomplete()) {
             values.check(() -> encryption.resolve(errors));
             values.check(() -> LoginSettings.adoptFlags(values, errors));
+            values.check(() -> RouteSettings.adoptFlags(values, errors));
             values.check(() -> OperatorSettings.settle(values));
             values.check(() -> PeerSecuritySettings.adoptEnvironment(values, environment));
             values.check(() -> SyslogSettings.settle(values, program));

@@ -1,5 +1,8 @@
 package io.stanchion.node.config.loader;
 
+import java.util.HashMap;
+import io.stanchion.node.config.link.LinkSettings;
+
 import io.stanchion.node.config.compat.PeersSuggestion;
 import io.stanchion.node.config.discovery.AutoConfiguration;
 import io.stanchion.node.config.settings.AccountSettings;
@@ -52,6 +55,7 @@ final class ConfigValidator {
         values.check(() -> LoginSettings.check(values, errors));
         values.check(() -> ServerTlsSettings.check(values, errors));
         values.check(() -> WebSocketSettings.check(values, errors));
+        LinkSettings.check(values, errors);
         values.check(() -> PeerSecuritySettings.checkFiles(values, errors));
         values.check(() -> PeerSecuritySettings.checkSecret(values, errors));
         values.check(this::checkCluster);
@@ -97,19 +101,17 @@ final class ConfigValidator {
     }
 
     private void checkOwnPorts() {
-        int clients = values.get(Settings.PORT);
-        int webSockets = values.get(WebSocketSettings.PORT);
-        for (Setting<Integer> other : List.of(Settings.HTTP_PORT, Settings.HTTPS_PORT, WebSocketSettings.PORT)) {
-            int port = values.get(other);
-            boolean isForWebSockets = port == webSockets && !other.equals(WebSocketSettings.PORT);
-            if (port > 0 && (port == clients || isForWebSockets)) {
+        Map<Integer, String> taken = new HashMap<>();
+        Settings.ports().forEach((setting, purpose) -> {
+            int port = values.get(setting);
+            String earlier = port > 0 ? taken.putIfAbsent(port, purpose) : null;
+            if (earlier != null && !earlier.equals(purpose)) { // two ports for monitoring have an error of their own
                 errors.add(
-                        values.locationOf(other),
-                        other.section().pathOf(other.name()),
-                        port + " is the port for " + (port == clients ? "clients" : "WebSockets")
-                                + " already; choose another");
+                        values.locationOf(setting),
+                        setting.section().pathOf(setting.name()),
+                        port + " is the port for " + earlier + " already; choose another");
             }
-        }
+        });
     }
 
     private void checkCluster() {
@@ -208,10 +210,7 @@ final class ConfigValidator {
     }
 
     private void checkOwnAddress(String key, Peers.Member self) {
-        checkOwnPort(key, self, values.get(Settings.PORT), "port for clients");
-        checkOwnPort(key, self, values.get(WebSocketSettings.PORT), "port for WebSockets");
-        checkOwnPort(key, self, values.get(Settings.HTTP_PORT), "port for monitoring");
-        checkOwnPort(key, self, values.get(Settings.HTTPS_PORT), "port for monitoring");
+        Settings.ports().forEach((setting, purpose) -> checkOwnPort(key, self, values.get(setting), "port for " + purpose));
     }
 
     private void checkOwnPort(String key, Peers.Member self, int port, String what) {

@@ -1,5 +1,7 @@
 package io.stanchion.node.config.loader;
 
+import io.stanchion.node.config.link.LinkSettings;
+
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.node.config.ClusterConfig;
@@ -84,6 +86,8 @@ final class NodeConfigBuilder {
         }
         return new NodeConfig(
                 gateway(),
+                LinkSettings.build(values),
+                LinkSettings.clusterName(values),
                 AccountSettings.build(values),
                 AdminSettings.build(values),
                 monitor(),
@@ -105,7 +109,7 @@ final class NodeConfigBuilder {
                         values.get(Settings.HOST),
                         port == 0 ? GatewayConfig.defaults().port() : port)
                 .clientAdvertise(values.get(Settings.CLIENT_ADVERTISE))
-                .names(serverName(), isClustered() ? values.get(Settings.CLUSTER_ID) : "")
+                .names(serverName(), clusterNameForClients())
                 .connectionsMax(values.get(Settings.MAX_CONNECTIONS))
                 .tracedBytesMax(values.get(Settings.MAX_TRACED_MSG_LEN))
                 .limits(limits())
@@ -115,10 +119,18 @@ final class NodeConfigBuilder {
                 .build();
     }
 
-    /** A cluster node uses its node ID as its server name. Empty if the server generates a name. */
+    private String clusterNameForClients() {
+        String ofLinks = LinkSettings.clusterName(values);
+        return ofLinks.isEmpty() && isClustered() ? values.get(Settings.CLUSTER_ID) : ofLinks;
+    }
+
+    /**
+     * Empty if the server generates a name. A cluster node uses its node ID, unless it has gateways or routes: the nodes of another cluster
+     * often have the same IDs.
+     */
     private String serverName() {
         String given = values.get(Settings.SERVER_NAME);
-        return given.isEmpty() && isClustered() ? nodeId() : given;
+        return given.isEmpty() && isClustered() && !LinkSettings.needUniqueName(values) ? nodeId() : given;
     }
 
     private ConnectionLimits limits() {
@@ -332,6 +344,11 @@ final class NodeConfigBuilder {
             addSection(Section.WEBSOCKET, "  ", lines);
             lines.add("}");
         }
+        for (Section block : LinkSettings.blocksInUse(values)) {
+            lines.add(block.path() + " {");
+            addSection(block, "  ", lines);
+            lines.add("}");
+        }
         lines.add("streaming {");
         addSection(Section.STREAMING, "  ", lines);
         if (values.isSet(ExternalSettings.NATS_SERVER)) {
@@ -374,8 +391,7 @@ final class NodeConfigBuilder {
     private boolean isShown(Setting<?> setting) {
         String shown = values.show(setting);
         return !setting.names().isEmpty()
-                && !setting.equals(Settings.LISTEN)
-                && !setting.equals(WebSocketSettings.LISTEN)
+                && !setting.isHostAndPort()
                 && !shown.isEmpty()
                 && !shown.equals("\"\"");
     }

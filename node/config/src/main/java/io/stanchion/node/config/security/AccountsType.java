@@ -175,4 +175,9 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
     public String expected() {
         return "a block in { }, or a list of names";
     }
+
+    @Override
+    public boolean holdsSecret() {
+        return true;
+    }
 }
