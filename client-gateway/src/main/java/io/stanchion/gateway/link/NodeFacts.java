@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link;
 
+import io.stanchion.gateway.core.Registration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -34,6 +35,8 @@ public final class NodeFacts {
         LEAF_URL,
         /** {@code host:port} of the port for other clusters. */
         GATEWAY_URL,
+        /** The ID and the {@code host:port} of each server to which the node has a route. */
+        ROUTED_SERVER,
         /** How many links the node has to hubs, to route peers and to each other cluster. */
         LINK_REACH,
         /** The clients behind links for which the node has found another streaming server with our cluster ID. */
@@ -78,7 +81,7 @@ public final class NodeFacts {
      *
      * @param onChange runs on a thread of the mesh, and must not block
      */
-    public AutoCloseable listen(Topic topic, Runnable onChange) {
+    public Registration listen(Topic topic, Runnable onChange) {
         Listener listener = new Listener(topic, onChange);
         listeners.add(listener);
         return () -> listeners.remove(listener);
