@@ -33,6 +33,8 @@ public final class NodeFacts {
         SERVER_NAME,
         /** {@code host:port} of the port for leaf nodes. */
         LEAF_URL,
+        /** The number of accepted leaf links in each account that limits them. */
+        LEAF_COUNT,
         /** {@code host:port} of the port for other clusters. */
         GATEWAY_URL,
         /** The ID and the {@code host:port} of each server to which the node has a route. */
