@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import java.util.function.IntFunction;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,7 @@ final class LinkedCluster implements AutoCloseable {
         SUPER_CLUSTER("/gatewayz"),
         ROUTE("/routez");
 
-        private final String page;
+        final String page;
 
         Kind(String page) {
             this.page = page;
@@ -88,13 +89,19 @@ final class LinkedCluster implements AutoCloseable {
             throws IOException, InterruptedException {
         int serverPort = LoopbackPorts.free(1);
         List<Integer> ports = freePorts(size);
-        ReferenceServer reference = ReferenceServer.start(version, "reference", kind.ofServer(serverPort, ports));
+        return start(kind, version, kind.ofServer(serverPort, ports), index -> kind.ofNode(ports.get(index), serverPort), size, streamingSettings);
+    }
+
+    /** With the link settings of the caller, for the real server and for the node with each index. */
+    static LinkedCluster start(Kind kind, Version version, String ofServer, IntFunction<String> ofNode, int size, List<String> streamingSettings)
+            throws IOException, InterruptedException {
+        ReferenceServer reference = ReferenceServer.start(version, "reference", ofServer);
         AutoCloseable started = reference;
         try {
             LinkedCluster linked = new LinkedCluster(
                     kind,
                     reference,
-                    TestCluster.startWith(index -> kind.ofNode(ports.get(index), serverPort), size, streamingSettings));
+                    TestCluster.startWith(ofNode, size, streamingSettings));
             started = linked;
             linked.awaitLinks();
             return linked;
@@ -125,7 +132,7 @@ final class LinkedCluster implements AutoCloseable {
                 .collect(Collectors.joining(", ", "[", "]"));
     }
 
-    private void awaitLinks() throws IOException, InterruptedException {
+    void awaitLinks() throws IOException, InterruptedException {
         await().until(() -> kind == Kind.HUB
                 || cluster.nodes().stream()
                         .allMatch(node -> node.page(kind.page).findValue("rtt") != null));

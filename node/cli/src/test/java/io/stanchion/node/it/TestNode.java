@@ -157,6 +157,15 @@ final class TestNode {
         return removed;
     }
 
+    /** A planned stop. */
+    void stop() {
+        Stanchion stopped = server;
+        server = null;
+        if (stopped != null) {
+            stopped.close();
+        }
+    }
+
     /** As a crash would, as far as that is possible inside a JVM. */
     void stopAbruptly() {
         Stanchion stopped = server;

@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.node.cluster.link.LinkAssigner;
 import io.stanchion.node.server.link.NodeLinks;
 
 import io.stanchion.gateway.core.Nuid;
@@ -60,6 +61,7 @@ public final class StanchionNode implements AutoCloseable {
     private final ClusterMember member;
     private final ClientServices clients;
     private final NodeLinks serverLinks;
+    private final LinkAssigner linkAssigner;
     private final HealthCheck healthCheck;
     private final AdminService admin;
     private final int monitorPort;
@@ -116,6 +118,7 @@ public final class StanchionNode implements AutoCloseable {
         this.serverLinks = closeStack.add(
                 "ports for links",
                 new NodeLinks(config, clients.gateway(), links.facts(), () -> replica.machine().view().originNanos()));
+        this.linkAssigner = newLinkAssigner();
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),
                 replica.raft(),
@@ -141,6 +144,17 @@ public final class StanchionNode implements AutoCloseable {
         Pages pages = startMonitor(nodeInfo, view);
         this.monitorPort = pages.port();
         this.system = new SystemServices(nodeInfo, view, pages, Clock.systemUTC());
+    }
+
+    private LinkAssigner newLinkAssigner() {
+        return new LinkAssigner(
+                replica.raft(),
+                replica.group(),
+                replica.log(),
+                replica.machine().view(),
+                serverLinks.context().serving(),
+                links.facts(),
+                links.process());
     }
 
     /** Monitoring starts first, so that it can report why the node is not ready. Without a monitoring port, only the pages are created. */
@@ -198,6 +212,7 @@ public final class StanchionNode implements AutoCloseable {
         serveSystemAccount();
         member.startReplica(); // waits until enough other nodes have reported their watermarks for this node
         member.startMonitors(healthCheck);
+        linkAssigner.start(timers);
         member.monitorHeaps(clients.leadership()::capMemory);
         member.join(); // waits until this node is a member
 
@@ -325,6 +340,7 @@ public final class StanchionNode implements AutoCloseable {
     public void drain(DrainDeadline drainDeadline) throws InterruptedException {
         healthCheck.markStopping();
         system.onLameDuck();
+        linkAssigner.handOver();
         serverLinks.becomeLameDuck();
         new GracefulShutdown(
                         member::announceStopping,
