@@ -53,7 +53,7 @@ record LinkFault(String name, ClusterRequirements requirements, List<Outage> out
                 new LinkFault(
                         "link-" + role + "-node",
                         needs,
-                        List.of(LinkFault::pauseServing, LinkFault::pauseLeader, LinkFault::killServing)),
+                        List.of(LinkFault::pauseServingBriefly, LinkFault::pauseServing, LinkFault::pauseLeader, LinkFault::killServing)),
                 new LinkFault(
                         "link-" + role + "-server", needs, List.of(LinkFault::pauseServer, LinkFault::killServer)));
     }
@@ -134,28 +134,36 @@ record LinkFault(String name, ClusterRequirements requirements, List<Outage> out
         try {
             faults.record("stalled the link of " + serving.id());
             proxy.stall();
-            outlastPings(random);
+            FaultDuration.millis(beyondPingsMillis(random));
         } finally {
             proxy.heal();
         }
     }
 
-    /** The node resumes with requests in its socket that another node has served meanwhile. */
+    /**
+     * The node resumes with requests in its socket that another node has served meanwhile. Its link is still open, and it has no reason to doubt
+     * that it serves.
+     */
+    private static void pauseServingBriefly(ProcessCluster cluster, RandomGenerator random, FaultLog faults)
+            throws InterruptedException {
+        pause(cluster.awaitServingNode(), random.nextLong(1_600, 1_900), faults);
+    }
+
     private static void pauseServing(ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws InterruptedException {
-        pause(cluster.awaitServingNode(), random, faults);
+        pause(cluster.awaitServingNode(), beyondPingsMillis(random), faults);
     }
 
     private static void pauseLeader(ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws InterruptedException {
-        pause(Targets.LEADER.choose(cluster, random).get(0), random, faults);
+        pause(Targets.LEADER.choose(cluster, random).get(0), beyondPingsMillis(random), faults);
     }
 
-    private static void pause(NodeProcess node, RandomGenerator random, FaultLog faults) throws InterruptedException {
+    private static void pause(NodeProcess node, long millis, FaultLog faults) throws InterruptedException {
         try {
             faults.record("SIGSTOP " + node.id());
             node.pause();
-            outlastPings(random);
+            FaultDuration.millis(millis);
         } finally {
             node.resume();
             faults.record("SIGCONT " + node.id());
@@ -180,7 +188,7 @@ record LinkFault(String name, ClusterRequirements requirements, List<Outage> out
         try {
             faults.record("SIGSTOP nats-server");
             server.freeze();
-            outlastPings(random);
+            FaultDuration.millis(beyondPingsMillis(random));
         } finally {
             server.resume();
             faults.record("SIGCONT nats-server");
@@ -200,7 +208,7 @@ record LinkFault(String name, ClusterRequirements requirements, List<Outage> out
     }
 
     /** Long enough that the other side drops the link and dials again. */
-    private static void outlastPings(RandomGenerator random) throws InterruptedException {
-        FaultDuration.between(5_500, 7_000, random);
+    private static long beyondPingsMillis(RandomGenerator random) {
+        return random.nextLong(5_500, 7_000);
     }
 }

@@ -36,7 +36,7 @@ final class ServiceGuard implements StreamingGuard {
             SessionView sessions) {
         this.requests = Stream.of(
                         subjects.publishes() + ".>",
-                        subjects.ackInboxes(),
+                        subjects.ackInbox(">"), // those of a partition contain the channel
                         subjects.subscribes(),
                         subjects.subscriptionCloses(),
                         subjects.unsubscribes(),
@@ -45,7 +45,7 @@ final class ServiceGuard implements StreamingGuard {
                         subjects.connects())
                 .map(Subject::of)
                 .toList();
-        this.acks = Subject.of(subjects.ackInboxes());
+        this.acks = Subject.of(subjects.ackInbox(">"));
         this.authorizer = authorizer;
         this.closes = closes;
         this.sessions = sessions;

@@ -25,8 +25,8 @@ final class LinkDelivery {
     private final Message message;
     private final Origin origin;
     private final Interests interests;
-    private final boolean reachesMesh;
 
+    private boolean reachesMesh;
     private Message forSubscribers;
     private boolean reachesServices;
     private boolean reachesLinks = true;
@@ -54,6 +54,12 @@ final class LinkDelivery {
     /** Keeps the message in this cluster. */
     void excludeLinks() {
         reachesLinks = false;
+    }
+
+    /** Keeps the message from the other nodes, too, which could pass it to their links. */
+    void keepOnNode() {
+        reachesLinks = false;
+        reachesMesh = false;
     }
 
     /** Gives the subscribers of this node another form of the message than the next hops. */

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
@@ -143,7 +144,7 @@ public final class Router implements MessageBus {
         if (replies.isRemembering() && replies.tryAnswer(message)) {
             return true;
         }
-        return interests.links().isEmpty()
+        return interests.links().isEmpty() && !sharesRequests
                 ? ClusterDelivery.deliver(message, interests)
                 : deliver(message, interests, null, Origin.LOCAL, ServiceMode.SERVED);
     }
@@ -185,12 +186,19 @@ public final class Router implements MessageBus {
         }
         if (interests.hasService() && message.sender() != null && !sharesRequests) {
             delivery.excludeLinks(); // another streaming server with the same cluster ID would store the message, too
+        } else if (sharesRequests && needsChannelCheck(message)) {
+            delivery.keepOnNode(); // another partition would apply the rights of the link
         }
         Subject reply = message.reply();
         if (reply != null && ReplyPrefix.isIn(reply) && interests.hasClients()) {
             delivery.showSubscribers(replies.forSubscribers(message, reply, origin));
         }
         return delivery.run(queueGroups);
+    }
+
+    private boolean needsChannelCheck(Message message) {
+        Sender sender = message.sender();
+        return sender != null && sender.permissions().channels() != null && streaming.isRequest(message.subject());
     }
 
     /** From now on, requests to the streaming service of this node also go to links. Partitions need this: each must see every request. */

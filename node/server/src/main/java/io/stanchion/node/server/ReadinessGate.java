@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.node.server.external.LinkedPartitionAccess;
 import io.stanchion.node.server.link.NodeLinks;
 
 import io.stanchion.gateway.net.BindFailedException;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Opens the client port, and the links to other servers, once this node can serve clients: it leads or follows a leader, has applied the committed entries, and is connected
  * to the leader. Only then do the other nodes advertise it to their clients.
  *
- * <p>While the cluster waits for an import, the port stays closed.
+ * <p>While the cluster waits for an import, the port stays closed. A partition opens its links first, and the port after its overlap check.
  *
  * <p>The first start of a standalone node is an exception, unless it waits for an import. The node has no data to read and no peers to wait
  * for, so it accepts clients at once, and their requests wait a few tenths of a second.
@@ -56,6 +57,7 @@ final class ReadinessGate {
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
     private boolean isEarly;
     private boolean isOver;
+    private boolean areLinksOpen;
     private boolean hasWaitedLong;
     private long nextWordNanos = System.nanoTime() + FIRST_WORD_NANOS;
 
@@ -116,6 +118,9 @@ final class ReadinessGate {
                 nextWordNanos = System.nanoTime();
             }
             remind(ImportWait.REASON);
+        } else if (clients.access() instanceof LinkedPartitionAccess partition && !partition.hasChannels()) {
+            openLinks();
+            remind("the other partitions are being asked for overlaps");
         } else {
             isOver = true;
             open();
@@ -158,13 +163,23 @@ final class ReadinessGate {
             Thread.currentThread().interrupt(); // the node is stopping
             return;
         }
-        serverLinks.open();
+        openLinks();
         importWait.logEnd();
         links.announce(clients.gateway().addresses());
         log.info("Server is ready");
         clients.role().onOpen();
         onOpen.run();
         recovered.complete(null);
+    }
+
+    private void openLinks() {
+        if (!areLinksOpen) {
+            areLinksOpen = true;
+            serverLinks.open();
+            if (clients.access() instanceof LinkedPartitionAccess partition) {
+                partition.onLinksOpened();
+            }
+        }
     }
 
     /** Another program has taken the port since it was reserved. This node still votes and stores, so it stays and tries again. */
