@@ -108,10 +108,10 @@ class LinkWiringIT {
             TestNode node = cluster.nodes().get(0);
 
             node.reload(text -> remote + text);
-            await().until(() -> hub.page("/leafz").path("leafnodes").asInt() == 1);
+            await().until(() -> new ObjectMapper().readTree(hub.page("/leafz")).path("leafnodes").asInt() == 1);
 
             node.reload(text -> text.replace(remote, ""));
-            await().until(() -> hub.page("/leafz").path("leafnodes").asInt() == 0);
+            await().until(() -> new ObjectMapper().readTree(hub.page("/leafz")).path("leafnodes").asInt() == 0);
         }
     }
 
