@@ -1,20 +1,20 @@
 package io.stanchion.gateway.link.network;
 
-import io.stanchion.gateway.link.leaf.RemoteCredentials;
-import io.stanchion.gateway.security.tls.ClientTlsFiles;
-import java.io.IOException;
 import io.stanchion.gateway.link.leaf.LeafConfig;
 import io.stanchion.gateway.link.leaf.LeafRemote;
+import io.stanchion.gateway.link.leaf.RemoteCredentials;
+import io.stanchion.gateway.link.route.RouteConfig;
+import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
+import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
+import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
-import io.stanchion.gateway.link.route.RouteConfig;
-import io.stanchion.gateway.security.tls.ServerTls;
-import java.util.stream.Stream;
-import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
-import io.stanchion.gateway.security.tls.TlsSettings;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of all links of a node.
@@ -22,7 +22,10 @@ import java.util.TreeMap;
  * @param superCluster null without gateways
  * @param routes null without routes
  */
-public record LinksConfig(LeafConfig leaf, @Nullable SuperClusterConfig superCluster, @Nullable RouteConfig routes) {
+public record LinksConfig(
+        LeafConfig leaf,
+        @Nullable SuperClusterConfig superCluster,
+        @Nullable RouteConfig routes) {
     public static final LinksConfig OFF = new LinksConfig(LeafConfig.OFF, null, null);
 
     /** Whether the node accepts or dials any link. */

@@ -1,17 +1,17 @@
 package io.stanchion.gateway.link.network;
 
-import java.util.ArrayList;
-import java.io.IOException;
-import io.stanchion.gateway.link.leaf.LeafNodes;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkService;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import io.stanchion.gateway.link.leaf.LeafNodes;
 import io.stanchion.gateway.link.route.RouteConfig;
 import io.stanchion.gateway.link.route.Routes;
 import io.stanchion.gateway.link.supercluster.SuperCluster;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The leaf nodes, the super-cluster and the routes of a node, started, reloaded and stopped together. Used by one thread at a time. */
 public final class ServerLinks implements AutoCloseable {

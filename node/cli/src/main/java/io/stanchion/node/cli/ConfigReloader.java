@@ -1,7 +1,5 @@
 package io.stanchion.node.cli;
 
-import io.stanchion.node.config.settings.Setting.Section;
-
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.cli.process.EndpointFile;
 import io.stanchion.node.cli.process.ProcessFiles;
@@ -11,6 +9,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeConfig.EffectiveSetting;
 import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.ReloadScope;
+import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.server.HeapRequirement;
 import io.stanchion.node.server.StanchionNode;
 import java.io.IOException;
@@ -84,7 +83,8 @@ final class ConfigReloader {
                     || mayHaveNewCertificate) {
                 node.reconfigureClients(next);
             }
-            node.reconfigureLinks(next); // always, and after the clients: links use their users and inherit their timeouts
+            node.reconfigureLinks(
+                    next); // always, and after the clients: links use their users and inherit their timeouts
             if (reached.contains(ReloadScope.FILES)) {
                 files.replace(next.files());
             }

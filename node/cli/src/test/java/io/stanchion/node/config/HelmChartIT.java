@@ -1,14 +1,13 @@
 package io.stanchion.node.config;
 
-import io.stanchion.gateway.link.leaf.LeafConfig;
-import io.stanchion.gateway.link.network.LinksConfig;
-import io.stanchion.gateway.core.Subject;
-
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.link.leaf.LeafConfig;
+import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.testkit.ChildProcess;
@@ -232,9 +231,13 @@ class HelmChartIT {
         assertThat(chart.only("ConfigMap") + chart.only("StatefulSet")).doesNotContain("hunter2");
         assertThat(chart.only("StatefulSet")).contains("name: gateway-login", "containerPort: 6224");
         assertThat(chart.all("Service")).allMatch(service -> service.contains("port: 7522"));
-        assertThat(chart.all("Service")).filteredOn(service -> service.contains("port: 7422")).hasSize(2);
+        assertThat(chart.all("Service"))
+                .filteredOn(service -> service.contains("port: 7422"))
+                .hasSize(2);
         assertThat(chart.only("NetworkPolicy").replaceAll("\\s+", " "))
-                .contains("7522}] from: - ipBlock: cidr: 192.0.2.0/24", "6224}] from: - podSelector: matchLabels: app: nats")
+                .contains(
+                        "7522}] from: - ipBlock: cidr: 192.0.2.0/24",
+                        "6224}] from: - podSelector: matchLabels: app: nats")
                 .doesNotContain("7422");
     }
 

@@ -1,7 +1,5 @@
 package io.stanchion.node.config;
 
-import java.security.GeneralSecurityException;
-import io.stanchion.testkit.TestOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.security.tls.CertificateAuthority;
@@ -11,9 +9,11 @@ import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;
+import io.stanchion.testkit.TestOperator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,6 @@
 package io.stanchion.node.config;
 
 import io.stanchion.gateway.link.network.LinksConfig;
-
 import io.stanchion.gateway.net.GatewayConfig;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package io.stanchion.node.config;
 
-import io.stanchion.node.config.settings.Setting.Section;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.external.ExternalNatsConfig;
@@ -9,8 +7,8 @@ import io.stanchion.node.config.compat.UnsupportedSetting;
 import io.stanchion.node.config.compat.UnsupportedSettings;
 import io.stanchion.node.config.security.AccountsType;
 import io.stanchion.node.config.settings.Setting;
+import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.Settings;
-import io.stanchion.node.config.type.ValueTypes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -248,7 +246,10 @@ class SecretsTest {
                 new ArrayList<>(Arrays.asList(setting.section().path().split("\\.", -1)));
         path.removeIf(String::isEmpty);
         String opened = path.stream().map(block -> block + " { ").reduce("", String::concat);
-        return opened + (setting.section() == Section.ROUTES ? "nats_routes: true, port: 1\n" : "") + entry + " }".repeat(path.size());
+        return opened
+                + (setting.section() == Section.ROUTES ? "nats_routes: true, port: 1\n" : "")
+                + entry
+                + " }".repeat(path.size());
     }
 
     private void assertHidden(String text, String... flags) throws IOException {

@@ -1,9 +1,8 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.link.LinkContext;
-
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.raftsm.store.HeapCheck;
@@ -57,8 +56,8 @@ public final class HeapRequirement {
      */
     static void check(NodeConfig config, long heapBytes) throws IOException {
         int payloadBytes = config.gateway().limits().payloadMaxBytes();
-        LongPredicate isEnough = bytes -> payloadBytes <= bytes / LargeMessageMemory.HEAP_PART
-                && isEnough(config, bytes, LARGE_MESSAGES_PART);
+        LongPredicate isEnough = bytes ->
+                payloadBytes <= bytes / LargeMessageMemory.HEAP_PART && isEnough(config, bytes, LARGE_MESSAGES_PART);
         if (payloadBytes > ChunkedBuffer.SMALL_BYTES_MAX && !isEnough.test(heapBytes)) {
             throw new IOException("the heap of " + heapBytes / MIB + " MB is too small for a max_payload of "
                     + payloadBytes + " bytes; lower max_payload, or" + remedy(isEnough));

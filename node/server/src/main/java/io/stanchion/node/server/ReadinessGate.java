@@ -1,13 +1,12 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.server.link.NodeLinks;
-
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.cluster.NodeEvents;
 import io.stanchion.node.raft.RaftNode;
+import io.stanchion.node.server.link.NodeLinks;
 import io.stanchion.node.task.PeriodicTask;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

@@ -12,7 +12,6 @@ import io.stanchion.node.config.settings.ServerModes;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
-import io.stanchion.node.config.settings.WebSocketSettings;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.HostPort;
@@ -20,7 +19,6 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -80,7 +78,7 @@ public final class AutoConfiguration {
                         ClusterSettings.BOOTSTRAP_EXPECT,
                         ClusterSettings.BOOTSTRAP_WAIT,
                         ClusterSettings.SEEDS,
- ClusterSettings.PEER_PORT)
+                        ClusterSettings.PEER_PORT)
                 .filter(setting -> !values.get(setting).equals(setting.defaultValue()))
                 .forEach(setting -> errors.warn(
                         values.locationOf(setting),
@@ -105,8 +103,7 @@ public final class AutoConfiguration {
                     "streaming.cluster.raft_port",
                     "cannot be " + raftPort() + " with the peer port " + peerPort() + "; set it to a free port");
         }
-        for (Setting<Integer> other :
-                Settings.ports().keySet()) {
+        for (Setting<Integer> other : Settings.ports().keySet()) {
             int port = values.get(other);
             if (port == peerPort() || port == raftPort()) {
                 errors.add(

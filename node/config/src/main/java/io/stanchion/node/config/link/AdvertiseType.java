@@ -1,7 +1,6 @@
 package io.stanchion.node.config.link;
 
 import io.stanchion.gateway.link.LinkUrl;
-
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
@@ -10,7 +9,9 @@ import io.stanchion.node.config.type.ValueTypes;
 final class AdvertiseType implements ValueType<String> {
     @Override
     public String parse(String text) throws InvalidValueException {
-        boolean isAddress = !text.contains("/") && !text.contains("@") && LinkUrl.parse(text, 1).isPresent();
+        boolean isAddress = !text.contains("/")
+                && !text.contains("@")
+                && LinkUrl.parse(text, 1).isPresent();
         if (!text.isEmpty() && !isAddress) {
             throw invalidValue(text);
         }

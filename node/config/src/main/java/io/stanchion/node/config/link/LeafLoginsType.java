@@ -1,21 +1,21 @@
 package io.stanchion.node.config.link;
 
-import io.stanchion.gateway.core.account.Account;
-import java.util.ArrayList;
-import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.node.config.syntax.ConfigValue;
-import java.time.Duration;
-import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.gateway.link.leaf.LeafConfig;
-import java.util.List;
-import io.stanchion.gateway.security.Nkey;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.node.config.type.Secret;
-import java.util.Set;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.link.leaf.LeafConfig;
+import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.security.UsersReader;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.Secret;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The block {@code leafnodes.authorization}. */
 final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
@@ -67,7 +67,8 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
         String login = key.isEmpty() ? name : key;
         return login.isEmpty()
                 ? null
-                : new User(login, password, nkey, Permissions.ALL, Set.of(), account.isEmpty() ? Account.GLOBAL : account);
+                : new User(
+                        login, password, nkey, Permissions.ALL, Set.of(), account.isEmpty() ? Account.GLOBAL : account);
     }
 
     @Override

@@ -1,24 +1,24 @@
 package io.stanchion.node.config.link;
 
-import java.util.ArrayList;
-import io.stanchion.node.config.security.AuthorizationType;
-import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.node.config.syntax.ConfigErrors;
-import io.stanchion.node.config.syntax.ConfigValue;
-import java.time.Duration;
-import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.FeaturePredicate;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.leaf.LeafConfig;
 import io.stanchion.gateway.link.leaf.LeafRemote;
-import java.util.List;
-import java.util.Map;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.NkeyPair;
+import io.stanchion.node.config.security.AuthorizationType;
+import io.stanchion.node.config.syntax.ConfigErrors;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.FeaturePredicate;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.StringListType;
-import io.stanchion.gateway.core.Subject;
-import java.util.TreeMap;
 import io.stanchion.node.config.type.ValueTypes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The list {@code leafnodes.remotes}. */
 public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
@@ -93,7 +93,8 @@ public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
         List<String> texts = block.take(names, new StringListType("a subject, or a list of subjects"));
         List<Subject> subjects =
                 texts == null ? List.of() : texts.stream().map(Subject::of).toList();
-        if (!subjects.stream().allMatch(subject -> subject.isPattern() && !subject.toString().contains(" "))) {
+        if (!subjects.stream()
+                .allMatch(subject -> subject.isPattern() && !subject.toString().contains(" "))) {
             block.fault(names.split(" ", -1)[0] + ": has an invalid subject");
         }
         return subjects;
@@ -101,7 +102,9 @@ public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
 
     @Override
     public String show(List<RemoteEntry> value) {
-        return value.isEmpty() ? "" : value.stream().map(LeafRemotesType::show).toList().toString();
+        return value.isEmpty()
+                ? ""
+                : value.stream().map(LeafRemotesType::show).toList().toString();
     }
 
     private static String show(RemoteEntry remote) {

@@ -2,31 +2,30 @@ package io.stanchion.node.config.link;
 
 import io.stanchion.gateway.link.LinkTimeouts;
 import io.stanchion.gateway.link.LinkUrl;
-
-import io.stanchion.node.config.settings.AccountSettings;
-import io.stanchion.node.config.security.AuthorizationType;
-import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
-import io.stanchion.node.config.syntax.ConfigErrors;
-import java.time.Duration;
-import java.util.HashSet;
 import io.stanchion.gateway.link.leaf.LeafConfig;
 import io.stanchion.gateway.link.leaf.LeafRemote;
-import java.util.List;
 import io.stanchion.gateway.security.Nkey;
-import io.stanchion.node.config.settings.OperatorSettings;
-import java.util.regex.Pattern;
-import io.stanchion.node.config.settings.Setting.Section;
-import io.stanchion.node.config.settings.ServerTlsSettings;
-import java.util.Set;
-import io.stanchion.node.config.settings.Setting;
-import io.stanchion.node.config.settings.SettingValues;
-import io.stanchion.node.config.syntax.SourceLocation;
-import java.util.stream.Stream;
-import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.node.config.security.TlsType;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
+import io.stanchion.node.config.security.AuthorizationType;
+import io.stanchion.node.config.security.TlsType;
+import io.stanchion.node.config.settings.AccountSettings;
+import io.stanchion.node.config.settings.OperatorSettings;
+import io.stanchion.node.config.settings.ServerTlsSettings;
+import io.stanchion.node.config.settings.Setting;
+import io.stanchion.node.config.settings.Setting.Section;
+import io.stanchion.node.config.settings.SettingValues;
+import io.stanchion.node.config.syntax.ConfigErrors;
+import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The block {@code leafnodes}: the port at which this node is a hub, and the hubs that it dials. */
 public final class LeafSettings {
@@ -50,13 +49,22 @@ public final class LeafSettings {
     static final Setting<String> MIN_VERSION =
             PORT.reloaded("min_version minimum_version", ValueTypes.TEXT, "", "the oldest server that may connect");
     static final Setting<LeafConfig.Authorization> AUTHORIZATION = PORT.reloaded(
-            "authorization", new LeafLoginsType(), LeafConfig.Authorization.NONE, "who may connect here, in place of the users of clients");
+            "authorization",
+            new LeafLoginsType(),
+            LeafConfig.Authorization.NONE,
+            "who may connect here, in place of the users of clients");
     public static final Setting<List<RemoteEntry>> REMOTES =
             PORT.reloaded("remotes", new LeafRemotesType(), List.of(), "the hubs to dial");
     static final Setting<Duration> RECONNECT = PORT.reloaded(
-            "reconnect reconnect_delay reconnect_interval", TIMEOUT, Duration.ofMillis(LeafConfig.RECONNECT_MILLIS), "between two attempts to reach a hub");
-    static final Setting<Duration> DIAL_TIMEOUT =
-            PORT.reloaded("dial_timeout", TIMEOUT, Duration.ofMillis(LeafRemote.DIAL_TIMEOUT_MILLIS), "for the TCP connection to a hub");
+            "reconnect reconnect_delay reconnect_interval",
+            TIMEOUT,
+            Duration.ofMillis(LeafConfig.RECONNECT_MILLIS),
+            "between two attempts to reach a hub");
+    static final Setting<Duration> DIAL_TIMEOUT = PORT.reloaded(
+            "dial_timeout",
+            TIMEOUT,
+            Duration.ofMillis(LeafRemote.DIAL_TIMEOUT_MILLIS),
+            "for the TCP connection to a hub");
 
     private LeafSettings() {}
 
@@ -65,7 +73,9 @@ public final class LeafSettings {
     }
 
     private static List<RemoteEntry> enabled(SettingValues values) {
-        return values.get(REMOTES).stream().filter(remote -> !remote.isDisabled()).toList();
+        return values.get(REMOTES).stream()
+                .filter(remote -> !remote.isDisabled())
+                .toList();
     }
 
     /** Whether the port has users or requires certificates of its own. */
@@ -108,7 +118,8 @@ public final class LeafSettings {
             errors.add(values.locationOf(MIN_VERSION), "leafnodes.min_version", "must be a version from \"2.8.0\" up");
         }
         values.check(() -> checkUsers(values, errors));
-        boolean haveClientsUsers = OperatorSettings.areOn(values) || AccountSettings.users(values).findAny().isPresent();
+        boolean haveClientsUsers = OperatorSettings.areOn(values)
+                || AccountSettings.users(values).findAny().isPresent();
         boolean needClientsCertificates = ServerTlsSettings.build(values).clientCertificate() != ClientCertificate.NONE;
         if (needClientsCertificates && !haveClientsUsers && !haveLogins(values)) {
             errors.add(
@@ -129,7 +140,10 @@ public final class LeafSettings {
         }
         if (values.get(TLS).clientCertificate() != ClientCertificate.IS_LOGIN
                 && logins.users().stream().anyMatch(user -> user.password() == null && user.nkey() == null)) {
-            errors.add(location, key, "a user needs a password; a name alone is enough only with tls { verify_and_map: true }");
+            errors.add(
+                    location,
+                    key,
+                    "a user needs a password; a name alone is enough only with tls { verify_and_map: true }");
         }
         Stream.concat(Stream.of(logins.account()), logins.users().stream().map(User::account))
                 .filter(account -> !account.isEmpty())
@@ -144,7 +158,8 @@ public final class LeafSettings {
         for (RemoteEntry remote : enabled(values)) {
             LeafRemote built = remote.build(values.get(DIAL_TIMEOUT));
             checkAccount(built.account(), REMOTES, values, errors);
-            if (!names.add(built.account() + built.urls().stream().map(LinkUrl::address).sorted().toList())) {
+            if (!names.add(built.account()
+                    + built.urls().stream().map(LinkUrl::address).sorted().toList())) {
                 errors.add(location, key, "two remotes have the same account and addresses; remove one");
             }
         }
@@ -159,7 +174,8 @@ public final class LeafSettings {
     private static void checkAccount(String account, Setting<?> setting, SettingValues values, ConfigErrors errors) {
         String key = setting.section().pathOf(setting.name());
         if (OperatorSettings.areOn(values) && Nkey.parse(Nkey.Role.ACCOUNT, account) == null) {
-            errors.add(values.locationOf(setting), key, "with an operator, account must be the public key of an account");
+            errors.add(
+                    values.locationOf(setting), key, "with an operator, account must be the public key of an account");
         } else if (!OperatorSettings.areOn(values) && !AccountSettings.exists(account, values)) {
             errors.add(
                     values.locationOf(setting),

@@ -1,19 +1,19 @@
 package io.stanchion.node.config.link;
 
-import io.stanchion.node.config.settings.AdminSettings;
-import java.util.ArrayList;
-import io.stanchion.node.config.syntax.ConfigErrors;
-import io.stanchion.node.config.settings.ExternalSettings;
-import java.util.LinkedHashMap;
 import io.stanchion.gateway.link.network.LinksConfig;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.settings.AdminSettings;
+import io.stanchion.node.config.settings.ExternalSettings;
+import io.stanchion.node.config.settings.Setting;
+import io.stanchion.node.config.settings.Setting.Section;
+import io.stanchion.node.config.settings.SettingValues;
+import io.stanchion.node.config.settings.Settings;
+import io.stanchion.node.config.syntax.ConfigErrors;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import io.stanchion.node.config.settings.Setting.Section;
-import io.stanchion.node.config.settings.Setting;
-import io.stanchion.node.config.settings.SettingValues;
-import io.stanchion.node.config.settings.Settings;
-import io.stanchion.gateway.security.tls.TlsSettings;
 
 /** The three blocks for links, and the rules that concern several of them or other settings. */
 public final class LinkSettings {
@@ -48,7 +48,8 @@ public final class LinkSettings {
     }
 
     public static LinksConfig build(SettingValues values) {
-        return new LinksConfig(LeafSettings.build(values), SuperClusterSettings.build(values), RouteSettings.build(values));
+        return new LinksConfig(
+                LeafSettings.build(values), SuperClusterSettings.build(values), RouteSettings.build(values));
     }
 
     /** The name by which other servers know this cluster; empty if the configuration has none. */
@@ -76,8 +77,13 @@ public final class LinkSettings {
         values.check(() -> checkNames(values, errors));
         values.check(() -> checkExternal(values, errors));
         values.check(() -> checkLogin(
-                SuperClusterSettings.PORT, SuperClusterSettings.AUTHORIZATION, SuperClusterSettings.TLS, values, errors));
-        values.check(() -> checkLogin(RouteSettings.PORT, RouteSettings.AUTHORIZATION, RouteSettings.TLS, values, errors));
+                SuperClusterSettings.PORT,
+                SuperClusterSettings.AUTHORIZATION,
+                SuperClusterSettings.TLS,
+                values,
+                errors));
+        values.check(
+                () -> checkLogin(RouteSettings.PORT, RouteSettings.AUTHORIZATION, RouteSettings.TLS, values, errors));
     }
 
     private static void checkNames(SettingValues values, ConfigErrors errors) {
@@ -124,7 +130,9 @@ public final class LinkSettings {
         boolean hasLogin = !values.get(login).user().isEmpty()
                 || !tls.authorityFile().isEmpty()
                 || !tls.pinnedKeys().isEmpty();
-        if (block.isOpen(values) && !hasLogin && (AdminSettings.haveLogins(values) || LeafSettings.haveLogins(values))) {
+        if (block.isOpen(values)
+                && !hasLogin
+                && (AdminSettings.haveLogins(values) || LeafSettings.haveLogins(values))) {
             errors.add(
                     values.locationOf(block.port),
                     block.block(),

@@ -1,13 +1,13 @@
 package io.stanchion.node.config.link;
 
-import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
-import io.stanchion.node.config.syntax.ConfigValue;
-import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.InvalidValueException;
-import java.util.List;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.node.config.security.TlsType;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import java.util.List;
 
 /** The block {@code tls} of a port for routes or gateways. Both sides always present a certificate, and TLS begins at the first byte. */
 final class MutualTlsType extends NestedType<TlsSettings> {

@@ -1,20 +1,20 @@
 package io.stanchion.node.config.link;
 
-import java.util.ArrayList;
 import io.stanchion.node.config.security.AuthorizationType;
-import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.syntax.ConfigValue;
-import java.time.Duration;
-import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.syntax.ConfigValue.Listing;
+import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.InvalidValueException;
-import java.util.List;
-import io.stanchion.node.config.syntax.ConfigValue.Listing;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.StringJoiner;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /** A value with parts, which only a file can have. All its errors are reported together. */
 abstract class NestedType<T> implements ValueType<T> {

@@ -1,19 +1,18 @@
 package io.stanchion.node.config.link;
 
 import io.stanchion.gateway.link.LinkTimeouts;
-
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.stanchion.node.config.ReloadScope;
-import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.Setting;
+import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The table of one block for links. It begins with the settings that all three blocks have. */
 final class PortSettings {
@@ -78,6 +77,7 @@ final class PortSettings {
                 login.toMillis(),
                 ping == null ? inheritedMillis : ping.toMillis(),
                 Objects.requireNonNullElse(values.find(pingsMax), 0),
-                Objects.requireNonNullElse(values.find(writeDeadline), Duration.ZERO).toMillis());
+                Objects.requireNonNullElse(values.find(writeDeadline), Duration.ZERO)
+                        .toMillis());
     }
 }

@@ -1,15 +1,14 @@
 package io.stanchion.node.config.link;
 
 import io.stanchion.gateway.link.LinkUrl;
-
-import java.util.ArrayList;
-import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.node.config.syntax.ConfigValue;
-import java.time.Duration;
-import io.stanchion.node.config.type.InvalidValueException.Fault;
-import java.util.List;
 import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The list {@code gateway.gateways}. */
 final class RemoteClustersType extends NestedType<List<RemoteClusterConfig>> {
@@ -36,19 +35,25 @@ final class RemoteClustersType extends NestedType<List<RemoteClusterConfig>> {
             clusters.add(new RemoteClusterConfig(
                     name,
                     urls,
-                    tls == null ? null : new RemoteClusterConfig.Tls(tls.files(), tls.timeout().toMillis())));
+                    tls == null
+                            ? null
+                            : new RemoteClusterConfig.Tls(
+                                    tls.files(), tls.timeout().toMillis())));
         }
         return List.copyOf(clusters);
     }
 
     @Override
     public String show(List<RemoteClusterConfig> value) {
-        return value.isEmpty() ? "" : value.stream().map(RemoteClustersType::show).toList().toString();
+        return value.isEmpty()
+                ? ""
+                : value.stream().map(RemoteClustersType::show).toList().toString();
     }
 
     private static String show(RemoteClusterConfig cluster) {
         RemoteClusterConfig.Tls tls = cluster.tls();
-        RemoteTls shown = tls == null ? null : new RemoteTls(tls.files(), Duration.ofMillis(tls.timeoutMillis()), false);
+        RemoteTls shown =
+                tls == null ? null : new RemoteTls(tls.files(), Duration.ofMillis(tls.timeoutMillis()), false);
         return new Shown()
                 .text("name", cluster.name())
                 .add("urls", URLS.show(cluster.urls()))

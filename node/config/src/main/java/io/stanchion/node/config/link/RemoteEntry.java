@@ -1,15 +1,14 @@
 package io.stanchion.node.config.link;
 
-import io.stanchion.gateway.link.LinkUrl;
-
-import io.stanchion.gateway.core.account.Account;
-import java.time.Duration;
-import io.stanchion.gateway.link.leaf.LeafRemote;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.stanchion.node.config.type.Secret;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.link.leaf.LeafRemote;
+import io.stanchion.node.config.type.Secret;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One element of {@code leafnodes.remotes}, as it is written.
@@ -37,7 +36,9 @@ record RemoteEntry(
                 account.isEmpty() ? Account.GLOBAL : account,
                 credentialsFile,
                 seed.value(),
-                tls == null ? null : new LeafRemote.Tls(tls.files(), tls.timeout().toMillis(), tls.isFirst()),
+                tls == null
+                        ? null
+                        : new LeafRemote.Tls(tls.files(), tls.timeout().toMillis(), tls.isFirst()),
                 denyImports,
                 denyExports,
                 noRandomize,

@@ -1,14 +1,14 @@
 package io.stanchion.node.config.link;
 
-import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.gateway.security.tls.ClientTlsFiles;
-import io.stanchion.node.config.syntax.ConfigValue;
-import java.time.Duration;
-import io.stanchion.node.config.type.InvalidValueException.Fault;
-import java.util.List;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The block {@code tls} of a server that this node dials.

@@ -1,11 +1,11 @@
 package io.stanchion.node.config.link;
 
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.node.config.security.Authorization;
+import io.stanchion.node.config.security.PermissionsReader;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import java.util.List;
-import io.stanchion.gateway.core.Permissions;
-import io.stanchion.node.config.security.PermissionsReader;
 
 /** The block {@code cluster.permissions}. As in nats-server, {@code import} is read as {@code publish}, and {@code export} as {@code subscribe}. */
 final class RoutePermissionsType extends NestedType<Permissions> {

@@ -1,30 +1,29 @@
 package io.stanchion.node.config.link;
 
-import io.stanchion.gateway.link.LinkUrl;
-
-import java.util.function.BiConsumer;
-import io.stanchion.node.config.syntax.ConfigValue.Block;
-import io.stanchion.node.config.settings.ClusterSettings;
-import io.stanchion.node.config.syntax.ConfigErrors;
-import io.stanchion.node.config.syntax.ConfigValue;
-import java.time.Duration;
-import io.stanchion.node.config.settings.FaultToleranceSettings;
-import io.stanchion.node.config.type.FeaturePredicate;
-import io.stanchion.node.config.type.InvalidValueException;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.route.RouteConfig;
-import io.stanchion.node.config.type.Secret;
-import io.stanchion.node.config.settings.Setting.Section;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.settings.ClusterSettings;
+import io.stanchion.node.config.settings.FaultToleranceSettings;
 import io.stanchion.node.config.settings.ServerModes;
 import io.stanchion.node.config.settings.Setting;
+import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
+import io.stanchion.node.config.syntax.ConfigErrors;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.SourceLocation;
-import java.util.stream.Stream;
-import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.type.FeaturePredicate;
+import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The top-level block {@code cluster} as routes to nats-server. It has this meaning only with {@code nats_routes: true}. Files of
@@ -40,10 +39,14 @@ public final class RouteSettings {
             PORT.fixed("nats_routes", ValueTypes.BOOL, false, "be a member of a cluster of nats-server");
     static final Setting<String> NAME =
             PORT.fixed("name", ValueTypes.TEXT, "", "with nats_routes: name of the NATS cluster", "cluster_name");
-    static final Setting<String> ADVERTISE =
-            PORT.reloaded("advertise cluster_advertise", new AdvertiseType(), "", "host[:port] that other servers are told");
+    static final Setting<String> ADVERTISE = PORT.reloaded(
+            "advertise cluster_advertise", new AdvertiseType(), "", "host[:port] that other servers are told");
     static final Setting<Boolean> NO_ADVERTISE = PORT.reloaded(
-            "no_advertise", ValueTypes.BOOL, false, "with nats_routes: hide other servers from clients", "no_advertise");
+            "no_advertise",
+            ValueTypes.BOOL,
+            false,
+            "with nats_routes: hide other servers from clients",
+            "no_advertise");
     static final Setting<ServerLogin> AUTHORIZATION =
             PORT.reloaded("authorization", ServerLogin.TYPE, ServerLogin.NONE, "the login of all servers");
     static final Setting<TlsSettings> TLS =
@@ -81,9 +84,12 @@ public final class RouteSettings {
                 values,
                 errors,
                 (address, flag) -> values.put(ADVERTISE, address, flag));
-        adopt(ServerModes.NATS_CLUSTER_LISTEN, URLS, values, errors, (urls, flag) -> urls.stream()
-                .findFirst()
-                .ifPresent(url -> listenAt(url, flag, values, errors)));
+        adopt(
+                ServerModes.NATS_CLUSTER_LISTEN,
+                URLS,
+                values,
+                errors,
+                (urls, flag) -> urls.stream().findFirst().ifPresent(url -> listenAt(url, flag, values, errors)));
     }
 
     private static <T> void adopt(
@@ -140,9 +146,10 @@ public final class RouteSettings {
         if (!areOn(values)) {
             Stream.of(NAME, NO_ADVERTISE, CONNECT_RETRIES)
                     .filter(values::isSet)
-                    .forEach(flag -> errors.warn(
-                            values.locationOf(flag),
-                            "no effect here: it is for routes to nats-server, which need cluster { nats_routes: true }"));
+                    .forEach(
+                            flag -> errors.warn(
+                                    values.locationOf(flag),
+                                    "no effect here: it is for routes to nats-server, which need cluster { nats_routes: true }"));
             return;
         }
         SourceLocation location = values.locationOf(NATS_ROUTES);

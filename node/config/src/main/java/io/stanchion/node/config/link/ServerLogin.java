@@ -1,14 +1,14 @@
 package io.stanchion.node.config.link;
 
 import io.stanchion.gateway.security.Authenticator;
-import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.node.config.syntax.ConfigValue;
-import java.time.Duration;
-import io.stanchion.node.config.type.InvalidValueException.Fault;
-import java.util.List;
-import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.security.UsersReader;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
+import java.time.Duration;
+import java.util.List;
 
 /**
  * The block {@code authorization} of a port for routes or gateways: one login for all servers.

@@ -1,15 +1,15 @@
 package io.stanchion.node.config.link;
 
-import io.stanchion.node.config.syntax.ConfigErrors;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
-import io.stanchion.node.config.settings.Setting.Section;
-import io.stanchion.node.config.settings.Setting;
-import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.settings.Setting;
+import io.stanchion.node.config.settings.Setting.Section;
+import io.stanchion.node.config.settings.SettingValues;
+import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.type.ValueTypes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The block {@code gateway}, which makes this cluster part of a super-cluster. */
 final class SuperClusterSettings {
@@ -24,10 +24,13 @@ final class SuperClusterSettings {
             PORT.reloaded("tls", new MutualTlsType(), TlsSettings.OFF, "certificates of both sides");
     static final Setting<List<RemoteClusterConfig>> REMOTES =
             PORT.reloaded("gateways", new RemoteClustersType(), List.of(), "the other clusters");
-    static final Setting<Boolean> REJECT_UNKNOWN =
-            PORT.reloaded("reject_unknown_cluster reject_unknown", ValueTypes.BOOL, false, "link only to the listed clusters");
+    static final Setting<Boolean> REJECT_UNKNOWN = PORT.reloaded(
+            "reject_unknown_cluster reject_unknown", ValueTypes.BOOL, false, "link only to the listed clusters");
     static final Setting<Integer> CONNECT_RETRIES = PORT.reloaded(
-            "connect_retries", ValueTypes.count(0, Integer.MAX_VALUE), 0, "further attempts to reach a discovered cluster");
+            "connect_retries",
+            ValueTypes.count(0, Integer.MAX_VALUE),
+            0,
+            "further attempts to reach a discovered cluster");
     static final Setting<Boolean> CONNECT_BACKOFF =
             PORT.reloaded("connect_backoff", ValueTypes.BOOL, false, "wait longer after each failed attempt");
 

@@ -1,16 +1,15 @@
 package io.stanchion.node.config.link;
 
 import io.stanchion.gateway.link.LinkUrl;
-
-import java.util.ArrayList;
-import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.syntax.ConfigValue;
-import io.stanchion.node.config.type.InvalidValueException;
-import java.util.List;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
-import java.util.regex.Pattern;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
 
 /** URLs of other servers: a list, or text with commas between them. Each may contain a login, so errors never quote the value. */
 record UrlsType(int defaultPort) implements ValueType<List<LinkUrl>> {
@@ -67,7 +66,8 @@ record UrlsType(int defaultPort) implements ValueType<List<LinkUrl>> {
             }
         }
         if (urls.isEmpty()) {
-            block.fault("url: is missing; add the address of the other server, like \"nats://host:" + defaultPort + '"');
+            block.fault(
+                    "url: is missing; add the address of the other server, like \"nats://host:" + defaultPort + '"');
         }
         return List.copyOf(urls);
     }

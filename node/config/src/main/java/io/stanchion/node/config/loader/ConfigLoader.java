@@ -1,7 +1,5 @@
 package io.stanchion.node.config.loader;
 
-import io.stanchion.node.config.link.RouteSettings;
-
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.PeerSecurity;
@@ -9,6 +7,7 @@ import io.stanchion.node.config.Program;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.config.io.OldServerStore;
+import io.stanchion.node.config.link.RouteSettings;
 import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.EncryptionSettings;
 import io.stanchion.node.config.settings.LoginSettings;

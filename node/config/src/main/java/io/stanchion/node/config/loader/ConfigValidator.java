@@ -1,10 +1,8 @@
 package io.stanchion.node.config.loader;
 
-import java.util.HashMap;
-import io.stanchion.node.config.link.LinkSettings;
-
 import io.stanchion.node.config.compat.PeersSuggestion;
 import io.stanchion.node.config.discovery.AutoConfiguration;
+import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.AccountSettings;
 import io.stanchion.node.config.settings.ChannelSections;
 import io.stanchion.node.config.settings.ClusterSettings;
@@ -14,7 +12,6 @@ import io.stanchion.node.config.settings.OperatorSettings;
 import io.stanchion.node.config.settings.PartitionSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
 import io.stanchion.node.config.settings.ServerTlsSettings;
-import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
 import io.stanchion.node.config.settings.StoreLimitSettings;
@@ -25,6 +22,7 @@ import io.stanchion.node.config.syntax.GoDuration;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.Peers;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -210,7 +208,8 @@ final class ConfigValidator {
     }
 
     private void checkOwnAddress(String key, Peers.Member self) {
-        Settings.ports().forEach((setting, purpose) -> checkOwnPort(key, self, values.get(setting), "port for " + purpose));
+        Settings.ports()
+                .forEach((setting, purpose) -> checkOwnPort(key, self, values.get(setting), "port for " + purpose));
     }
 
     private void checkOwnPort(String key, Peers.Member self, int port, String what) {

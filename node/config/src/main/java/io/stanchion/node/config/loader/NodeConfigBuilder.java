@@ -1,7 +1,5 @@
 package io.stanchion.node.config.loader;
 
-import io.stanchion.node.config.link.LinkSettings;
-
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.node.config.ClusterConfig;
@@ -26,6 +24,7 @@ import io.stanchion.node.config.StreamingConfig.Heartbeats;
 import io.stanchion.node.config.StreamingConfig.Limits;
 import io.stanchion.node.config.StreamingConfig.LogBudget;
 import io.stanchion.node.config.discovery.AutoConfiguration;
+import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.AccountSettings;
 import io.stanchion.node.config.settings.AdminSettings;
 import io.stanchion.node.config.settings.ChannelSections;
@@ -390,9 +389,6 @@ final class NodeConfigBuilder {
     /** A setting that is split into two is shown as those two; an empty setting is omitted. */
     private boolean isShown(Setting<?> setting) {
         String shown = values.show(setting);
-        return !setting.names().isEmpty()
-                && !setting.isHostAndPort()
-                && !shown.isEmpty()
-                && !shown.equals("\"\"");
+        return !setting.names().isEmpty() && !setting.isHostAndPort() && !shown.isEmpty() && !shown.equals("\"\"");
     }
 }

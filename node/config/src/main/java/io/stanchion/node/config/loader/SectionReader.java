@@ -1,13 +1,11 @@
 package io.stanchion.node.config.loader;
 
-import io.stanchion.node.config.link.LeafRemotesType;
-import io.stanchion.node.config.link.LeafSettings;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.node.config.link.RouteSettings;
-
-import io.stanchion.node.config.syntax.ConfigValue.Scalar;
 import io.stanchion.node.config.compat.UnsupportedSetting;
 import io.stanchion.node.config.compat.UnsupportedSettings;
+import io.stanchion.node.config.link.LeafRemotesType;
+import io.stanchion.node.config.link.LeafSettings;
+import io.stanchion.node.config.link.RouteSettings;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.PermissionsReader;
 import io.stanchion.node.config.settings.AccountSettings;
@@ -16,12 +14,12 @@ import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
-import io.stanchion.node.config.settings.WebSocketSettings;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigMap;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
+import io.stanchion.node.config.syntax.ConfigValue.Scalar;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.syntax.Suggestions;
@@ -139,7 +137,9 @@ final class SectionReader {
             values.put(setting, value, location);
             if (value instanceof HostPort address) {
                 readAddress(setting, address, location);
-            } else if (value instanceof Authorization || value instanceof Permissions || setting.equals(AccountSettings.ACCOUNTS)) {
+            } else if (value instanceof Authorization
+                    || value instanceof Permissions
+                    || setting.equals(AccountSettings.ACCOUNTS)) {
                 PermissionsReader.warnOfEmptyLists(entry.key(), entry.value(), errors);
             } else if (setting.equals(LeafSettings.REMOTES)) {
                 LeafRemotesType.warnOfIgnoredKeys(entry.value(), errors);

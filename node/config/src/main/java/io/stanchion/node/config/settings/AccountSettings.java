@@ -96,7 +96,9 @@ public final class AccountSettings {
 
     /** Whether an account is built in or in the block {@code accounts}. */
     public static boolean exists(String name, SettingValues values) {
-        return name.equals(Account.GLOBAL) || name.equals(Account.SYSTEM) || values.get(ACCOUNTS).contain(name);
+        return name.equals(Account.GLOBAL)
+                || name.equals(Account.SYSTEM)
+                || values.get(ACCOUNTS).contain(name);
     }
 
     private static void checkName(Setting<?> setting, String name, SettingValues values, ConfigErrors errors) {

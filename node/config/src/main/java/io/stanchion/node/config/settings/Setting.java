@@ -1,14 +1,10 @@
 package io.stanchion.node.config.settings;
 
-import java.util.stream.Stream;
-
 import io.stanchion.node.config.ReloadScope;
-import io.stanchion.node.config.security.AccountsType;
-import io.stanchion.node.config.security.AuthorizationType;
-import io.stanchion.node.config.security.HttpAdminsType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,9 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.link.LinkSettings;
-import java.util.LinkedHashMap;
-
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
+import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.TlsType;
@@ -17,6 +15,7 @@ import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -328,7 +327,19 @@ public final class Settings {
     /** Blocks inside of blocks. */
     private static final Map<Section, Map<String, Section>> BLOCKS = Map.of(
             Section.TOP,
-                    Map.of("streaming", Section.STREAMING, "websocket", Section.WEBSOCKET, "ws", Section.WEBSOCKET, "leafnodes", Section.LEAFNODES, "leaf", Section.LEAFNODES, "gateway", Section.GATEWAY),
+                    Map.of(
+                            "streaming",
+                            Section.STREAMING,
+                            "websocket",
+                            Section.WEBSOCKET,
+                            "ws",
+                            Section.WEBSOCKET,
+                            "leafnodes",
+                            Section.LEAFNODES,
+                            "leaf",
+                            Section.LEAFNODES,
+                            "gateway",
+                            Section.GATEWAY),
             Section.WEBSOCKET, Map.of(),
             Section.STREAMING,
                     Map.of(

@@ -99,10 +99,10 @@ public final class ValueTypes {
             return "text";
         }
 
-    @Override
-    public boolean holdsSecret() {
-        return true;
-    }
+        @Override
+        public boolean holdsSecret() {
+            return true;
+        }
     }
 
     /** Comma-separated URLs, or a list of URLs. Each may contain credentials, so error messages never quote the value. */
@@ -140,10 +140,10 @@ public final class ValueTypes {
             return "URLs of NATS servers, like \"nats://10.0.0.1:4222,nats://10.0.0.2:4222\"";
         }
 
-    @Override
-    public boolean holdsSecret() {
-        return true;
-    }
+        @Override
+        public boolean holdsSecret() {
+            return true;
+        }
     }
 
     /** Text that becomes a token of subjects, or of file names; empty if it is not set. */

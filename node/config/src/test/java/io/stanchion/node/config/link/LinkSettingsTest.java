@@ -1,36 +1,37 @@
 package io.stanchion.node.config.link;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.LinkTimeouts;
 import io.stanchion.gateway.link.LinkUrl;
-
-import org.junit.jupiter.api.BeforeEach;
+import io.stanchion.gateway.link.leaf.LeafConfig;
+import io.stanchion.gateway.link.route.RouteConfig;
+import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
+import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.node.config.ConfigFile;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.stanchion.gateway.net.GatewayConfig;
-import io.stanchion.node.config.type.HostPort;
-import io.stanchion.gateway.link.leaf.LeafConfig;
-import java.util.List;
 import io.stanchion.node.config.NodeConfig;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.gateway.security.Password;
-import java.nio.file.Path;
-import io.stanchion.gateway.link.route.RouteConfig;
+import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.Secret;
-import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import io.stanchion.testkit.TestOperator;
-import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.security.User;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class LinkSettingsTest {
     private static final String PEERS =
             "streaming { cluster { node_id: a, peers: [\"a=127.0.0.1:6222\", \"b=127.0.0.1:6232\"] } }\n";
-    private static final String AUTO = "streaming { cluster { bootstrap: true, secret: \"known to the nodes only\"%s } }\n";
+    private static final String AUTO =
+            "streaming { cluster { bootstrap: true, secret: \"known to the nodes only\"%s } }\n";
     private static final String OLD_ROUTES = "cluster { listen: \"127.0.0.1:6248\", routes: [\"nats://x:6248\"]%s }\n";
     private static final String LEAF_NODES = """
             accounts { SHOP {} }
@@ -118,7 +119,8 @@ class LinkSettingsTest {
     @Test
     void shouldNoticeAChangedPasswordThatItDoesNotPrint() throws Exception {
         var before = file.load(GATEWAY_AND_ROUTES).report().settings();
-        var after = file.load(GATEWAY_AND_ROUTES.replace("hush", "new")).report().settings();
+        var after =
+                file.load(GATEWAY_AND_ROUTES.replace("hush", "new")).report().settings();
 
         assertThat(before.keySet())
                 .filteredOn(key -> !before.get(key).equals(after.get(key)))
@@ -134,7 +136,8 @@ class LinkSettingsTest {
         NodeConfig group = file.load(old + "streaming { ft_group: g }");
         NodeConfig discovering = file.load(old + AUTO.formatted(""));
 
-        assertThat(List.of(withPeers, group, discovering)).noneMatch(config -> config.links().isOn());
+        assertThat(List.of(withPeers, group, discovering))
+                .noneMatch(config -> config.links().isOn());
         assertThat(group.faultTolerance().routeListener().port()).isEqualTo(6248);
         assertThat(discovering.cluster().self().peerPort()).isEqualTo(6248);
         assertThat(discovering.report().warnings()).isEmpty();
@@ -158,7 +161,9 @@ class LinkSettingsTest {
 
         assertThat(config.cluster().self().peerPort()).isEqualTo(6300);
         assertThat(config.cluster().discovery().seeds()).containsExactly(new HostPort("127.0.0.2", 6300));
-        assertThat(config.links().routes().routes()).extracting(LinkUrl::address).containsExactly("y:1");
+        assertThat(config.links().routes().routes())
+                .extracting(LinkUrl::address)
+                .containsExactly("y:1");
     }
 
     @Test
@@ -177,7 +182,8 @@ class LinkSettingsTest {
         assertThat(config.natsClusterName()).isEqualTo("flag");
         assertThat(List.of(routes.host(), routes.user(), routes.password(), routes.advertise()))
                 .containsExactly("127.0.0.1", "r", "hush", "out:9");
-        assertThat(List.of(routes.port(), routes.connectRetries(), routes.routes().size()))
+        assertThat(List.of(
+                        routes.port(), routes.connectRetries(), routes.routes().size()))
                 .containsExactly(6248, 4, 2);
         assertThat(routes.noAdvertise()).isTrue();
     }
@@ -255,10 +261,16 @@ class LinkSettingsTest {
     @Test
     void shouldRefuseUsersAndAccountNamesInOperatorMode() throws Exception {
         TestOperator operator = new TestOperator();
-        String trusted = "operator: \"%s\", resolver: MEMORY, streaming { account: %s }, resolver_preload { %s: \"%s\" }\n"
-                .formatted(operator.operatorJwt(""), operator.accountId(), operator.accountId(), operator.accountJwt());
+        String trusted =
+                "operator: \"%s\", resolver: MEMORY, streaming { account: %s }, resolver_preload { %s: \"%s\" }\n"
+                        .formatted(
+                                operator.operatorJwt(""),
+                                operator.accountId(),
+                                operator.accountId(),
+                                operator.accountJwt());
 
-        assertThat(file.problems(trusted + "leaf { port: 1, remotes: [{ url: x, account: " + operator.accountId() + " }] }"))
+        assertThat(file.problems(
+                        trusted + "leaf { port: 1, remotes: [{ url: x, account: " + operator.accountId() + " }] }"))
                 .isEmpty();
         assertThat(file.problems(trusted + "leaf { remotes: [{ url: x }] }"))
                 .singleElement()
@@ -281,6 +293,9 @@ class LinkSettingsTest {
                 "cluster { nats_routes: true, port: 1, accounts: [A] }"
             })
     void shouldWarnOfTuningThatHasNoEffect(String text) throws Exception {
-        assertThat(file.load(text).report().warnings()).singleElement().asString().contains("no effect here: ");
+        assertThat(file.load(text).report().warnings())
+                .singleElement()
+                .asString()
+                .contains("no effect here: ");
     }
 }

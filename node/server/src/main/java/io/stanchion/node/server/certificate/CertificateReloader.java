@@ -1,7 +1,5 @@
 package io.stanchion.node.server.certificate;
 
-import io.stanchion.node.server.link.NodeLinks;
-
 import io.stanchion.gateway.connection.ClientPort;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.User.ConnectionType;
@@ -10,6 +8,7 @@ import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.resolver.AccountResolver;
+import io.stanchion.node.server.link.NodeLinks;
 import io.stanchion.node.task.PeriodicTask;
 import java.io.IOException;
 import java.util.List;
@@ -58,7 +57,8 @@ public final class CertificateReloader implements AutoCloseable {
      *
      * @param resolver null without an operator
      */
-    public void start(NatsServer gateway, ClusterLinks links, NodeLinks serverLinks, @Nullable AccountResolver resolver) {
+    public void start(
+            NatsServer gateway, ClusterLinks links, NodeLinks serverLinks, @Nullable AccountResolver resolver) {
         Runnable poll = () -> {
             poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
             poll(webSocketFiles, gateway.clientPort(ConnectionType.WEBSOCKET));

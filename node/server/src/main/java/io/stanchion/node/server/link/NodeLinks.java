@@ -1,21 +1,19 @@
 package io.stanchion.node.server.link;
 
-import io.stanchion.gateway.link.network.ServerLinks;
-
 import io.stanchion.gateway.link.LinkContext;
-
-import java.io.IOException;
+import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeFacts.Topic;
 import io.stanchion.gateway.link.network.LinksConfig;
-import java.util.List;
-import java.util.concurrent.locks.Lock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.function.LongSupplier;
+import io.stanchion.gateway.link.network.ServerLinks;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.gateway.link.NodeFacts;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import io.stanchion.gateway.link.NodeFacts.Topic;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leaf nodes, gateways and routes of a node. Their ports are reserved at the start, and open with the port for clients. Thread-safe:
@@ -43,7 +41,8 @@ public final class NodeLinks implements AutoCloseable {
      */
     public NodeLinks(NodeConfig node, NatsServer server, NodeFacts facts, LongSupplier originNanos) throws IOException {
         this.config = node.links();
-        this.identity = new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), originNanos);
+        this.identity =
+                new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), originNanos);
         this.facts = facts;
         this.context = new LinkContext(server, facts, identity::name, identity::id);
         this.links = new ServerLinks(context, config);
@@ -94,7 +93,8 @@ public final class NodeLinks implements AutoCloseable {
         try {
             if (!isStopping && (config.isOn() || changed.isOn())) {
                 if (!config.isOn() && !identity.tryLoad()) {
-                    throw new IOException("links cannot be added before this node has read its log; reload again later");
+                    throw new IOException(
+                            "links cannot be added before this node has read its log; reload again later");
                 }
                 links.reconfigure(changed);
                 config = changed;
