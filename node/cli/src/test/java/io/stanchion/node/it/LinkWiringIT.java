@@ -1,33 +1,33 @@
 package io.stanchion.node.it;
 
-import java.util.ArrayList;
-import java.io.BufferedReader;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.io.InputStreamReader;
-import java.util.function.IntFunction;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import io.stanchion.testkit.LoopbackPorts;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.stanchion.testkit.Soak;
-import java.net.Socket;
-import io.stanchion.embedded.Stanchion;
-import io.stanchion.embedded.StanchionBuilder;
-import java.nio.charset.StandardCharsets;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.net.ConnectException;
-import io.stanchion.testkit.ReferenceServer.Version;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.stanchion.embedded.Stanchion;
+import io.stanchion.embedded.StanchionBuilder;
+import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Soak;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** When a node opens and closes its ports for other servers, and what it tells them about its cluster. */
 class LinkWiringIT {
@@ -44,7 +44,9 @@ class LinkWiringIT {
         try (Stanchion old = Stanchion.builder().config(block.formatted("")).start()) {
             assertThatThrownBy(() -> infoAt(firstPort)).isInstanceOf(ConnectException.class);
         }
-        try (Stanchion member = Stanchion.builder().config(block.formatted(", nats_routes: true")).start()) {
+        try (Stanchion member = Stanchion.builder()
+                .config(block.formatted(", nats_routes: true"))
+                .start()) {
             assertThat(infoAt(firstPort).path("cluster").asText()).isEqualTo("old");
         }
         assertThatThrownBy(() -> infoAt(firstPort)).isInstanceOf(ConnectException.class);
@@ -53,11 +55,13 @@ class LinkWiringIT {
     @Test
     @Soak
     void shouldGiveAllNodesOneGeneratedClusterNameThatSurvivesARestart() throws Exception {
-        IntFunction<String> routes = i -> "cluster { nats_routes: true, listen: \"127.0.0.1:%d\" }\n".formatted(firstPort + i);
+        IntFunction<String> routes =
+                i -> "cluster { nats_routes: true, listen: \"127.0.0.1:%d\" }\n".formatted(firstPort + i);
         String name;
         try (TestCluster cluster = TestCluster.startWith(routes, 3, List.of())) {
             name = clusterAt(firstPort);
-            assertThat(List.of(clusterAt(firstPort + 1), clusterAt(firstPort + 2))).containsOnly(name);
+            assertThat(List.of(clusterAt(firstPort + 1), clusterAt(firstPort + 2)))
+                    .containsOnly(name);
 
             cluster.nodes().forEach(TestNode::stopAbruptly);
             cluster.startAll();
@@ -86,7 +90,8 @@ class LinkWiringIT {
     @Soak
     void shouldOpenThePortOfAStandbyWhenItBecomesActive() throws Exception {
         try (Stanchion active = member(firstPort).start();
-                Stanchion standby = member(firstPort + 1).monitorPort(firstPort + 2).startAsync()) {
+                Stanchion standby =
+                        member(firstPort + 1).monitorPort(firstPort + 2).startAsync()) {
             await().ignoreExceptions().until(() -> isListening(firstPort + 2));
             assertThat(isListening(firstPort)).isTrue();
             assertThat(isListening(firstPort + 1)).isFalse();
@@ -108,10 +113,18 @@ class LinkWiringIT {
             TestNode node = cluster.nodes().get(0);
 
             node.reload(text -> remote + text);
-            await().until(() -> new ObjectMapper().readTree(hub.page("/leafz")).path("leafnodes").asInt() == 1);
+            await().until(() -> new ObjectMapper()
+                            .readTree(hub.page("/leafz"))
+                            .path("leafnodes")
+                            .asInt()
+                    == 1);
 
             node.reload(text -> text.replace(remote, ""));
-            await().until(() -> new ObjectMapper().readTree(hub.page("/leafz")).path("leafnodes").asInt() == 0);
+            await().until(() -> new ObjectMapper()
+                            .readTree(hub.page("/leafz"))
+                            .path("leafnodes")
+                            .asInt()
+                    == 0);
         }
     }
 
@@ -146,7 +159,8 @@ class LinkWiringIT {
     private static JsonNode infoAt(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
-            String line = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8)).readLine();
+            String line = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                    .readLine();
             return JSON.readTree(line.substring("INFO ".length()));
         }
     }
