@@ -27,7 +27,8 @@ record RouteSettings(
      * @throws IOException with one line that names the setting
      */
     static RouteSettings load(RouteConfig config, long serverPingMillis) throws IOException {
-        LinkTimeouts timeouts = config.timeouts().withPingAtMost(RouteConfig.PING_INTERVAL_MAX_MILLIS, serverPingMillis);
+        LinkTimeouts timeouts =
+                config.timeouts().withPingAtMost(RouteConfig.PING_INTERVAL_MAX_MILLIS, serverPingMillis);
         Authenticator authenticator = config.user().isEmpty()
                 ? Authenticator.OPEN
                 : new Authenticator(

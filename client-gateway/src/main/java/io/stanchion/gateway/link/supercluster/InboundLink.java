@@ -95,7 +95,8 @@ final class InboundLink extends ClusterLink {
     }
 
     private boolean isTaken(Account account, Subject subject) {
-        return !SystemImports.contains(subject) || account.equals(context.accounts().system());
+        return !SystemImports.contains(subject)
+                || account.equals(context.accounts().system());
     }
 
     /** Any thread: follows a change of the configuration, or of the addresses of this cluster. */

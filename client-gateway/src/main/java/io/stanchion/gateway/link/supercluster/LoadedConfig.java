@@ -44,7 +44,8 @@ final class LoadedConfig {
         this.authenticator = config.user().isEmpty()
                 ? Authenticator.OPEN
                 : new Authenticator(List.of(User.withPassword(config.user(), password)), "", timeouts.loginMillis());
-        this.ownLogin = password.isHash() ? Credentials.NONE : new Credentials(config.user(), config.password(), "", "", "");
+        this.ownLogin =
+                password.isHash() ? Credentials.NONE : new Credentials(config.user(), config.password(), "", "", "");
         this.tls = config.tls().isOn() ? ServerTls.load(config.tls(), "gateway.tls") : null;
         this.dialTls = tls == null ? null : DialTls.of(tls);
         for (RemoteClusterConfig remote : config.remotes()) {

@@ -44,7 +44,8 @@ final class OutboundLink extends ClusterLink {
             setPeer(ClusterInfo.read(info));
             remotes.onAddressesChanged(this);
         }
-        // The commands around the interest of an account need no action: only announced interest counts, from the start.
+        // The commands around the interest of an account need no action: only announced interest counts, from the
+        // start.
     }
 
     private void onFirstInfo(LinkJson info) {
@@ -77,7 +78,8 @@ final class OutboundLink extends ClusterLink {
                     CloseReason.WRONG_PORT);
         } else if (!found.equals(cluster)) {
             link.fail(
-                    "this server belongs to gateway \"" + found + "\"; correct the name or the URL of gateway \"" + cluster + "\"",
+                    "this server belongs to gateway \"" + found + "\"; correct the name or the URL of gateway \""
+                            + cluster + "\"",
                     "Connection from \"" + local.config().name() + "\" rejected, wanted to connect to \"" + cluster
                             + "\", this is \"" + found + "\"",
                     CloseReason.WRONG_CLUSTER);

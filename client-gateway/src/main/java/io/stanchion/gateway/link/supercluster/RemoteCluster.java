@@ -50,7 +50,8 @@ final class RemoteCluster {
     private long nextDelayMillis(int unused) {
         LoadedConfig config = local.config();
         boolean isRequired = config.isConfigured(name) || !inbound.isEmpty() || !ofOtherNodes.isEmpty();
-        long delayMillis = redials.nextDelayMillis(config.config(), dialler.urls().size(), isRequired);
+        long delayMillis =
+                redials.nextDelayMillis(config.config(), dialler.urls().size(), isRequired);
         if (delayMillis == RetryPolicy.GIVE_UP) {
             remotes.forget(this);
             return delayMillis;
@@ -86,7 +87,8 @@ final class RemoteCluster {
     }
 
     void onGossip(List<String> addresses) {
-        remembered = ClusterInfo.of(name, Stream.concat(addresses.stream(), remembered.stream())).addresses();
+        remembered = ClusterInfo.of(name, Stream.concat(addresses.stream(), remembered.stream()))
+                .addresses();
         updateDialler();
     }
 
@@ -96,7 +98,8 @@ final class RemoteCluster {
     }
 
     private void updateDialler() {
-        Stream<String> all = Stream.of(linked().addresses(), ofOtherNodes, remembered).flatMap(List::stream);
+        Stream<String> all =
+                Stream.of(linked().addresses(), ofOtherNodes, remembered).flatMap(List::stream);
         dialler.discover(ClusterInfo.of(name, all).addresses());
     }
 

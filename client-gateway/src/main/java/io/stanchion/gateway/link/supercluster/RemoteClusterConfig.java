@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param urls alternatives: servers of that cluster
  * @param tls null for the TLS settings of the own port
  */
-public record RemoteClusterConfig(String name, List<LinkUrl> urls, @Nullable Tls tls) {
+public record RemoteClusterConfig(
+        String name, List<LinkUrl> urls, @Nullable Tls tls) {
     public RemoteClusterConfig {
         urls = List.copyOf(urls);
     }

@@ -66,7 +66,8 @@ final class RemoteClusters {
             link.refresh(); // for a change during the handshake
             RemoteCluster cluster = tryAdd(link.peer().name());
             if (cluster == null) {
-                link.link.execute(() -> link.reject("this node has discovered " + DISCOVERED_MAX + " clusters already"));
+                link.link.execute(
+                        () -> link.reject("this node has discovered " + DISCOVERED_MAX + " clusters already"));
                 return;
             }
             cluster.add(link);
@@ -142,16 +143,20 @@ final class RemoteClusters {
     }
 
     private boolean checkLimit() {
-        boolean hasRoom = byName.size() < DISCOVERED_MAX + local.config().remoteNames().size();
+        boolean hasRoom =
+                byName.size() < DISCOVERED_MAX + local.config().remoteNames().size();
         if (!hasRoom && !hasReportedLimit) {
             hasReportedLimit = true;
-            log.warn("ignoring further clusters, because {} are discovered; list them in gateway.gateways", DISCOVERED_MAX);
+            log.warn(
+                    "ignoring further clusters, because {} are discovered; list them in gateway.gateways",
+                    DISCOVERED_MAX);
         }
         return hasRoom;
     }
 
     private void readFacts() {
-        Map<String, List<String>> told = ClusterInfo.fromFacts(context.facts().ofOthers(NodeFacts.Topic.REMOTE_CLUSTER));
+        Map<String, List<String>> told =
+                ClusterInfo.fromFacts(context.facts().ofOthers(NodeFacts.Topic.REMOTE_CLUSTER));
         told.keySet().forEach(this::tryAdd);
         byName.forEach((name, cluster) -> cluster.setAddressesOfOtherNodes(told.getOrDefault(name, List.of())));
     }

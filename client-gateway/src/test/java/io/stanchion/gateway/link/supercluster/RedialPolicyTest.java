@@ -14,11 +14,23 @@ class RedialPolicyTest {
 
     private static SuperClusterConfig config(int retries, boolean hasBackoff) {
         return new SuperClusterConfig(
-                "near", "", 0, "", "", "", TlsSettings.OFF, LinkTimeouts.DEFAULT, false, retries, hasBackoff, List.of());
+                "near",
+                "",
+                0,
+                "",
+                "",
+                "",
+                TlsSettings.OFF,
+                LinkTimeouts.DEFAULT,
+                false,
+                retries,
+                hasBackoff,
+                List.of());
     }
 
     private LongStream delays(int count, SuperClusterConfig config, int servers, boolean isRequired) {
-        return LongStream.generate(() -> policy.nextDelayMillis(config, servers, isRequired)).limit(count);
+        return LongStream.generate(() -> policy.nextDelayMillis(config, servers, isRequired))
+                .limit(count);
     }
 
     @Test
@@ -34,7 +46,8 @@ class RedialPolicyTest {
     @Test
     void shouldBackOffUntilALoginIsAccepted() {
         SuperClusterConfig config = config(0, true);
-        assertThat(delays(7, config, 1, true)).containsExactly(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 30_000L, 30_000L);
+        assertThat(delays(7, config, 1, true))
+                .containsExactly(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 30_000L, 30_000L);
 
         policy.onAccepted();
 

@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link.supercluster;
 
-import static io.stanchion.gateway.link.supercluster.TestNode.named;
 import static io.stanchion.gateway.link.Traffic.echo;
 import static io.stanchion.gateway.link.Traffic.publish;
 import static io.stanchion.gateway.link.Traffic.request;
 import static io.stanchion.gateway.link.Traffic.sync;
 import static io.stanchion.gateway.link.Traffic.take;
+import static io.stanchion.gateway.link.supercluster.TestNode.named;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,8 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
-import io.stanchion.gateway.link.Resources;
-import io.stanchion.gateway.link.Traffic;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
@@ -25,6 +23,8 @@ import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.link.Resources;
+import io.stanchion.gateway.link.Traffic;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.testkit.LoopbackPorts;
@@ -128,7 +128,9 @@ class ReferenceSuperClusterTest {
         far.restart();
 
         Pair after = connect(near, far, "A");
-        assertThat(request(after.far, "near.service", "hello").getData()).asString(UTF_8).isEqualTo("hello");
+        assertThat(request(after.far, "near.service", "hello").getData())
+                .asString(UTF_8)
+                .isEqualTo("hello");
         assertThat(publish(after.far, "work", before.near)).isEqualTo(take(queue));
 
         near.close();
@@ -224,7 +226,8 @@ class ReferenceSuperClusterTest {
     @EnumSource(Version.class)
     void shouldRejectAnUnknownClusterAndPassNothingFromOneClusterToAnother(Version version) throws Exception {
         int thirdPort = LoopbackPorts.free(1);
-        TestNode near = named("near").rejectingUnknown().dialling("far", farPort).start(resources);
+        TestNode near =
+                named("near").rejectingUnknown().dialling("far", farPort).start(resources);
         String onlyNear = "reject_unknown_cluster: true\n" + dialling(near);
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, onlyNear));
         ReferenceServer third = start(version, "third-1", ACCOUNTS + gateway("third", thirdPort, onlyNear));
@@ -254,7 +257,10 @@ class ReferenceSuperClusterTest {
         String tls = "advertise: localhost, tls { cert_file: '%s', key_file: '%s', ca_file: '%s', timeout: 60 }\n"
                 .formatted(keys.certificateFile(), keys.keyFile(), keys.certificateFile());
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, tls));
-        TestNode near = named("near").withTls(tls(untrusted, keys)).dialling("far", "localhost:" + farPort).start(resources);
+        TestNode near = named("near")
+                .withTls(tls(untrusted, keys))
+                .dialling("far", "localhost:" + farPort)
+                .start(resources);
         far.awaitLog("TLS gateway handshake error");
         assertThat(near.links()).isEmpty();
 
@@ -295,27 +301,38 @@ class ReferenceSuperClusterTest {
                 .storageType(StorageType.Memory)
                 .build();
         await().ignoreExceptions().until(() -> streams.addStream(orders) != null);
-        streams.addOrUpdateConsumer("ORDERS", ConsumerConfiguration.builder().durable("pull").build());
         streams.addOrUpdateConsumer(
-                "ORDERS", ConsumerConfiguration.builder().durable("push").deliverSubject("pushed").build());
+                "ORDERS", ConsumerConfiguration.builder().durable("pull").build());
+        streams.addOrUpdateConsumer(
+                "ORDERS",
+                ConsumerConfiguration.builder()
+                        .durable("push")
+                        .deliverSubject("pushed")
+                        .build());
         TestNode near = named("near").dialling("far", farPort).start(resources);
         Connection client = connect(near, far, "A").near;
 
         await().until(() -> !request(client, "orders.eu", "apples").isStatusMessage());
         Message pushed = client.subscribe("pushed").nextMessage(TIMEOUT);
         Message pulled = await().until(
-                () -> request(client, "$JS.API.CONSUMER.MSG.NEXT.ORDERS.pull", "1"), found -> !found.isStatusMessage());
+                        () -> request(client, "$JS.API.CONSUMER.MSG.NEXT.ORDERS.pull", "1"),
+                        found -> !found.isStatusMessage());
 
         for (Message each : List.of(pushed, pulled)) {
             assertThat(each.getSubject()).isEqualTo("orders.eu");
             assertThat(each.getReplyTo()).startsWith("$JS.ACK.").doesNotContain("@");
             each.ack();
             String consumer = each.metaData().getConsumer();
-            await().until(() -> streams.getConsumerInfo("ORDERS", consumer).getAckFloor().getStreamSequence() == 1);
+            await().until(() ->
+                    streams.getConsumerInfo("ORDERS", consumer).getAckFloor().getStreamSequence() == 1);
         }
 
         imports(near, Account.SYSTEM, "$JS.API.>", new Import.Responses(false, TIMEOUT_MILLIS, true));
-        assertThat(client.jetStreamManagement().getStreamInfo("ORDERS").getStreamState().getMsgCount()).isOne();
+        assertThat(client.jetStreamManagement()
+                        .getStreamInfo("ORDERS")
+                        .getStreamState()
+                        .getMsgCount())
+                .isOne();
     }
 
     /** With a gateway, JetStream runs only in a cluster. */

@@ -58,7 +58,8 @@ final class ScriptedServer implements AutoCloseable {
     }
 
     ScriptedServer say(String... said) throws IOException {
-        String text = Stream.of(said).map(line -> line.replace('\'', '"') + "\r\n").collect(Collectors.joining());
+        String text =
+                Stream.of(said).map(line -> line.replace('\'', '"') + "\r\n").collect(Collectors.joining());
         socket.getOutputStream().write(text.getBytes(UTF_8));
         return this;
     }

@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
-import io.stanchion.gateway.link.Resources;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.security.Password;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -53,7 +53,8 @@ class SuperClusterProtocolTest {
 
         ScriptedServer far = dial(node, CONNECT, info("far"));
 
-        assertThat(far.read()).contains("'gateway':'near'", "'gateway_iom':true", "'gateway_urls':" + urls(node.port()));
+        assertThat(far.read())
+                .contains("'gateway':'near'", "'gateway_iom':true", "'gateway_urls':" + urls(node.port()));
         assertThat(far.sync()).containsSequence(command(2, "QQ=="), "RS+ A work q 1", command(3, "QQ=="));
 
         resources.connect(node.clientPort(), "B").subscribe("late");
@@ -108,8 +109,11 @@ class SuperClusterProtocolTest {
             CONNECT {'gateway':'other','user':'u','pass':'secret'} | Connection to gateway "near" rejected
             """)
     void shouldRefuseALogin(String line, String error) throws Exception {
-        TestNode node = 
-                named("near").withLogin("u", "secret").rejectingUnknown().dialling("far", listen().getLocalPort()).start(resources);
+        TestNode node = named("near")
+                .withLogin("u", "secret")
+                .rejectingUnknown()
+                .dialling("far", listen().getLocalPort())
+                .start(resources);
 
         assertThat(dial(node, line).lastLine()).isEqualTo("-ERR '" + error + "'");
     }
@@ -134,7 +138,10 @@ class SuperClusterProtocolTest {
             """)
     void shouldSendNoLoginToTheWrongServer(String fields, String error) throws Exception {
         ServerSocket port = listen();
-        named("near").withLogin("u", "secret").dialling("far", port.getLocalPort()).start(resources);
+        named("near")
+                .withLogin("u", "secret")
+                .dialling("far", port.getLocalPort())
+                .start(resources);
         ScriptedServer far = accept(port, "INFO {" + fields + "}");
 
         assertThat(far.read()).isEqualTo("-ERR '" + error.replace('"', '\'') + "'");
@@ -157,7 +164,8 @@ class SuperClusterProtocolTest {
         named("near")
                 .withLogin("own", "secret")
                 .dialling("far", "nats://given:other@127.0.0.1:" + first.getLocalPort())
-                .dialling("third", second.getLocalPort()).start(resources);
+                .dialling("third", second.getLocalPort())
+                .start(resources);
 
         assertThat(accept(first, info("far")).read()).contains("'user':'given'", "'pass':'other'", "'gateway':'near'");
         assertThat(accept(second, info("third")).read()).contains("'user':'own'", "'pass':'secret'");
@@ -166,7 +174,9 @@ class SuperClusterProtocolTest {
     @Test
     void shouldCheckAHashedPasswordAndNeverSendIt() throws Exception {
         ServerSocket port = listen();
-        TestNode node = named("near").withLogin("u", Password.hash("secret".toCharArray(), 4)).start(resources);
+        TestNode node = named("near")
+                .withLogin("u", Password.hash("secret".toCharArray(), 4))
+                .start(resources);
 
         dial(node, "CONNECT {'gateway':'far','user':'u','pass':'secret'}", info("far", port.getLocalPort()));
 
@@ -205,7 +215,9 @@ class SuperClusterProtocolTest {
     void shouldDialAnotherServerOfTheClusterWhenTheFirstIsGone() throws Exception {
         ServerSocket first = listen();
         ServerSocket second = listen();
-        named("near").dialling("far", "nats://u:secret@127.0.0.1:" + first.getLocalPort()).start(resources);
+        named("near")
+                .dialling("far", "nats://u:secret@127.0.0.1:" + first.getLocalPort())
+                .start(resources);
         ScriptedServer far = accept(first, info("far"), info("far", second.getLocalPort()));
         far.sync();
 
@@ -218,7 +230,8 @@ class SuperClusterProtocolTest {
     @Test
     void shouldLimitTheClustersThatOthersMakeItDial() throws Exception {
         ServerSocket farPort = listen();
-        ServerSocket silent = resources.add(new ServerSocket(0, 2 * RemoteClusters.DISCOVERED_MAX, farPort.getInetAddress()));
+        ServerSocket silent =
+                resources.add(new ServerSocket(0, 2 * RemoteClusters.DISCOVERED_MAX, farPort.getInetAddress()));
         TestNode node = named("near").dialling("far", farPort.getLocalPort()).start(resources);
         ScriptedServer far = accept(farPort, info("far"));
         for (int i = 0; i < RemoteClusters.DISCOVERED_MAX; i++) {
@@ -226,7 +239,8 @@ class SuperClusterProtocolTest {
         }
         far.sync();
 
-        assertThat(dial(node, "CONNECT {'gateway':'more'}", info("more")).lastLine()).endsWith("rejected'");
+        assertThat(dial(node, "CONNECT {'gateway':'more'}", info("more")).lastLine())
+                .endsWith("rejected'");
     }
 
     @Test

@@ -19,7 +19,10 @@ class SuperClusterTest {
     @Test
     void shouldCarryMessagesQueuesAndRequests() throws Exception {
         TestNode west = named("west").withLogin("u", "secret").start(resources);
-        TestNode east = named("east").withLogin("u", "secret").dialling("west", west.port()).start(resources);
+        TestNode east = named("east")
+                .withLogin("u", "secret")
+                .dialling("west", west.port())
+                .start(resources);
         Connection from = resources.connect(west.clientPort(), "A");
         Connection to = resources.connect(east.clientPort(), "A");
         Traffic.sync(to, from);

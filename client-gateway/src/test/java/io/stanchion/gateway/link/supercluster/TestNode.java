@@ -47,7 +47,8 @@ final class TestNode implements AutoCloseable {
         }
 
         Settings dialling(String cluster, String url) {
-            remotes.add(new RemoteClusterConfig(cluster, List.of(LinkUrl.parse(url, 0).orElseThrow()), null));
+            remotes.add(new RemoteClusterConfig(
+                    cluster, List.of(LinkUrl.parse(url, 0).orElseThrow()), null));
             return this;
         }
 

@@ -38,7 +38,8 @@ final class SteadyPublisher implements AutoCloseable {
     SteadyPublisher(Connection connection, String clusterId, String clientId, String channel) {
         this.connection = connection;
         this.subject = "_STAN.pub." + clusterId + "." + channel;
-        this.template = PubMsg.newBuilder().setClientId(clientId).setSubject(channel).build();
+        this.template =
+                PubMsg.newBuilder().setClientId(clientId).setSubject(channel).build();
         this.inbox = connection.createInbox();
         connection.createDispatcher(this::onAnswer).subscribe(inbox);
         var unused = timer.scheduleWithFixedDelay(this::publish, 0, 1, TimeUnit.MILLISECONDS);
@@ -81,7 +82,8 @@ final class SteadyPublisher implements AutoCloseable {
     /** Waits until a few hundred messages are acknowledged that are published from now on. */
     void awaitProgress() {
         int first = next.get();
-        await().until(() -> acknowledged.stream().filter(number -> number >= first).count() >= 500);
+        await().until(() ->
+                acknowledged.stream().filter(number -> number >= first).count() >= 500);
     }
 
     /** The longest time without an ack. */
@@ -93,8 +95,12 @@ final class SteadyPublisher implements AutoCloseable {
     void assertStoredOnceAndInOrder(List<Integer> stored) {
         assertThat(stored).isSorted().doesNotHaveDuplicates();
         Set<Integer> all = Set.copyOf(stored);
-        assertThat(acknowledged.stream().filter(number -> !all.contains(number))).as("acknowledged, but lost").isEmpty();
-        assertThat(refused.stream().filter(all::contains)).as("refused, but stored").isEmpty();
+        assertThat(acknowledged.stream().filter(number -> !all.contains(number)))
+                .as("acknowledged, but lost")
+                .isEmpty();
+        assertThat(refused.stream().filter(all::contains))
+                .as("refused, but stored")
+                .isEmpty();
     }
 
     @Override

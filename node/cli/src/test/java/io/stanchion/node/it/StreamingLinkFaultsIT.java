@@ -73,7 +73,8 @@ class StreamingLinkFaultsIT {
         }
         StreamingConnection session = linked.open("alice");
         Received live = new Received();
-        session.subscribe(CHANNEL, live, options().ackWait(Duration.ofSeconds(2)).build());
+        session.subscribe(
+                CHANNEL, live, options().ackWait(Duration.ofSeconds(2)).build());
         SteadyPublisher publisher =
                 new SteadyPublisher(linked.connect(), linked.cluster().clusterId(), "alice", CHANNEL);
         try (publisher) {
@@ -87,7 +88,9 @@ class StreamingLinkFaultsIT {
                 stored.stream().map(Integer::valueOf).toList());
         await().until(() -> Set.copyOf(live.texts()).containsAll(stored));
         assertThat(linked.lost()).isEmpty();
-        log.info("the longest pause between two acks was {} ms", publisher.longestPause().toMillis());
+        log.info(
+                "the longest pause between two acks was {} ms",
+                publisher.longestPause().toMillis());
         return publisher.longestPause();
     }
 

@@ -48,7 +48,8 @@ class StreamingLinkRulesIT {
                 """.formatted(listen(port));
         String server = "leafnodes { remotes: [{ url: \"nats://edge:pw@127.0.0.1:%d\" }] }".formatted(port);
         try (LinkedCluster linked = LinkedCluster.start(Kind.HUB, version, server, index -> node, 1, List.of());
-                RawStanClient near = client(linked, linked.cluster().awaitLeader().clientPort());
+                RawStanClient near =
+                        client(linked, linked.cluster().awaitLeader().clientPort());
                 RawStanClient far = client(linked, linked.reference().port())) {
             var overheard = far.nats().subscribe("_INBOX.*.*");
             RawSession other = open(near, "other");
@@ -68,8 +69,12 @@ class StreamingLinkRulesIT {
             own.ack(1);
             own.awaitNew("two");
             secrets.expectSilence();
-            assertThat(overheard).isNotEmpty().noneMatch(message -> message.subject().equals(secrets.inbox()));
-            assertThat(linked.reference().page("/leafz?subs=1")).contains("_STAN.pub.").doesNotContain(secrets.inbox());
+            assertThat(overheard)
+                    .isNotEmpty()
+                    .noneMatch(message -> message.subject().equals(secrets.inbox()));
+            assertThat(linked.reference().page("/leafz?subs=1"))
+                    .contains("_STAN.pub.")
+                    .doesNotContain(secrets.inbox());
         }
     }
 
@@ -121,12 +126,16 @@ class StreamingLinkRulesIT {
             try (ReferenceServer rival = ReferenceServer.start(Version.V2_9, "rival", settings)) {
                 links.healAll();
                 await().until(() -> cluster.nodes().stream()
-                        .anyMatch(node -> node.page(kind.page).findValuesAsText("streaming").contains("rival")));
+                        .anyMatch(node -> node.page(kind.page)
+                                .findValuesAsText("streaming")
+                                .contains("rival")));
                 await().until(() -> !isAnnouncedTo(rival, kind, cluster));
 
                 near.open("near", cluster.awaitFollower()).publish("orders", "near".getBytes(UTF_8));
                 try (StreamingConnection far = NatsStreaming.connect(
-                        cluster.clusterId(), "far", new Options.Builder().natsUrl(rival.url()).build())) {
+                        cluster.clusterId(),
+                        "far",
+                        new Options.Builder().natsUrl(rival.url()).build())) {
                     far.publish("orders", "far".getBytes(UTF_8));
                     Received atRival = new Received();
                     far.subscribe("orders", atRival, fromFirst());
@@ -163,7 +172,8 @@ class StreamingLinkRulesIT {
         try (LinkedCluster linked =
                 LinkedCluster.start(Kind.SPOKE, version, server, index -> node, 3, List.of("account: EDGE"))) {
             Queue<String> requests = new ConcurrentLinkedQueue<>();
-            Connection shop = linked.connect("nats://shop:pw@127.0.0.1:" + linked.cluster().awaitLeader().clientPort());
+            Connection shop = linked.connect(
+                    "nats://shop:pw@127.0.0.1:" + linked.cluster().awaitLeader().clientPort());
             shop.createDispatcher(request -> {
                         requests.add(new String(request.getData(), UTF_8));
                         shop.publish(request.getReplyTo(), new byte[0]);
@@ -173,7 +183,8 @@ class StreamingLinkRulesIT {
             await().until(() -> far.request("price", "probe".getBytes(UTF_8), Duration.ofSeconds(1)) != null);
 
             for (int i = 0; i < 100; i++) {
-                assertThat(far.request("price", Integer.toString(i).getBytes(UTF_8), TIMEOUT)).isNotNull();
+                assertThat(far.request("price", Integer.toString(i).getBytes(UTF_8), TIMEOUT))
+                        .isNotNull();
             }
 
             assertThat(requests.stream().filter(text -> !text.equals("probe"))).hasSize(100);
@@ -196,7 +207,8 @@ class StreamingLinkRulesIT {
             Received received = new Received();
             session.subscribe("orders", received, fromFirst());
             Random random = new Random(1);
-            List<byte[]> payloads = List.of(new byte[10], new byte[3 << 20], new byte[10], new byte[(1 << 20) + 1], new byte[10]);
+            List<byte[]> payloads =
+                    List.of(new byte[10], new byte[3 << 20], new byte[10], new byte[(1 << 20) + 1], new byte[10]);
             for (byte[] payload : payloads) {
                 random.nextBytes(payload);
                 session.publish("orders", payload, (guid, error) -> {});

@@ -89,7 +89,8 @@ class SuperClusterIT {
     void shouldGiveEachNodeItsOutboundLinksAndSurviveTheOnlyNodeThatOthersKnow(Version version) throws Exception {
         TestCluster near = startNear();
         int farPort = LoopbackPorts.free(1);
-        ReferenceServer far = add(ReferenceServer.start(version, "far-1", gateway("far", farPort, "near", gatewayPorts.get(0))));
+        ReferenceServer far =
+                add(ReferenceServer.start(version, "far-1", gateway("far", farPort, "near", gatewayPorts.get(0))));
         awaitOutbound(near, "far");
         ReferenceServer third = add(ReferenceServer.start(version, "third-1", gateway("third", "far", farPort)));
         awaitOutbound(near, "far", "third");
@@ -111,15 +112,16 @@ class SuperClusterIT {
         TestCluster near = startNear();
         int hubPort = LoopbackPorts.free(1);
         String hub = "leafnodes { %s }%n".formatted(listen(hubPort));
-        ReferenceServer far = add(ReferenceServer.start(version, "far-1", hub + gateway("far", "near", gatewayPorts.get(0))));
+        ReferenceServer far =
+                add(ReferenceServer.start(version, "far-1", hub + gateway("far", "near", gatewayPorts.get(0))));
         awaitOutbound(near, "far");
         List<Connection> nodes = connect(near);
         Connection atFar = connect(far.port());
         Connection behindNear = connectBehind(version, "near-leaf", leafPorts.get(2));
         Connection behindFar = connectBehind(version, "far-leaf", hubPort);
 
-        for (List<Connection> pair : List.of(
-                List.of(nodes.get(1), atFar), List.of(behindNear, atFar), List.of(nodes.get(1), behindFar))) {
+        for (List<Connection> pair :
+                List.of(List.of(nodes.get(1), atFar), List.of(behindNear, atFar), List.of(nodes.get(1), behindFar))) {
             assertAnswered(pair.get(0), pair.get(1));
             assertAnswered(pair.get(1), pair.get(0));
         }
@@ -133,7 +135,8 @@ class SuperClusterIT {
     @Test
     void shouldLinkTwoClustersOfStanchion() throws Exception {
         TestCluster near = startNear();
-        TestCluster far = add(TestCluster.startWith(index -> gateway("far", "near", gatewayPorts.get(0)), 3, List.of()));
+        TestCluster far =
+                add(TestCluster.startWith(index -> gateway("far", "near", gatewayPorts.get(0)), 3, List.of()));
         awaitOutbound(near, "far");
         awaitOutbound(far, "near");
         List<Connection> nodes = connect(near);
@@ -157,7 +160,8 @@ class SuperClusterIT {
     private static void assertOneCopyAndNearQueues(List<Connection> nodes, Connection far) throws Exception {
         List<Connection> all = new ArrayList<>(nodes);
         all.add(far);
-        List<Subscription> plain = all.stream().map(client -> client.subscribe("work")).toList();
+        List<Subscription> plain =
+                all.stream().map(client -> client.subscribe("work")).toList();
         Subscription nearMember = nodes.get(2).subscribe("work", "q");
         Subscription farMember = far.subscribe("work", "q");
 
@@ -197,13 +201,16 @@ class SuperClusterIT {
             List<Subscription> inboxes = new ArrayList<>();
             for (int i = 0; i < REQUESTS_IN_FLIGHT; i++) {
                 Subscription inbox = requester.subscribe(requester.createInbox());
-                requester.publish(subject, inbox.getSubject(), inbox.getSubject().getBytes(UTF_8));
+                requester.publish(
+                        subject, inbox.getSubject(), inbox.getSubject().getBytes(UTF_8));
                 inboxes.add(inbox);
             }
             for (Subscription inbox : inboxes) {
                 Message response = inbox.nextMessage(TIMEOUT);
                 assertThat(response)
-                        .as("a response at %s after %d requests", requester.getServerInfo().getServerName(), done)
+                        .as(
+                                "a response at %s after %d requests",
+                                requester.getServerInfo().getServerName(), done)
                         .isNotNull();
                 assertThat(response.getData()).asString(UTF_8).isEqualTo(inbox.getSubject());
                 inbox.unsubscribe();
