@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link.supercluster;
 
-import static io.stanchion.gateway.link.supercluster.TestNode.named;
 import static io.stanchion.gateway.link.Traffic.echo;
 import static io.stanchion.gateway.link.Traffic.publish;
 import static io.stanchion.gateway.link.Traffic.request;
 import static io.stanchion.gateway.link.Traffic.sync;
 import static io.stanchion.gateway.link.Traffic.take;
+import static io.stanchion.gateway.link.supercluster.TestNode.named;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,8 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
-import io.stanchion.gateway.link.Resources;
-import io.stanchion.gateway.link.Traffic;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
@@ -25,6 +23,8 @@ import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.link.Resources;
+import io.stanchion.gateway.link.Traffic;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.testkit.LoopbackPorts;
@@ -67,6 +67,8 @@ class ReferenceSuperClusterTest {
         return "gateways: [{ name: near, url: \"nats://127.0.0.1:%d\" }]%n".formatted(node.port());
     }
 
+    private record Way(Connection from, Connection to) {}
+
     /** Two clients of one account, between which both links work. */
     private record Pair(Connection near, Connection far) {
         Pair {
@@ -74,8 +76,8 @@ class ReferenceSuperClusterTest {
             sync(far, near);
         }
 
-        List<Pair> bothWays() {
-            return List.of(this, new Pair(far, near));
+        List<Way> bothWays() {
+            return List.of(new Way(near, far), new Way(far, near));
         }
     }
 
@@ -88,8 +90,8 @@ class ReferenceSuperClusterTest {
         ReferenceServer far = start(Version.LATEST, "far-1", ACCOUNTS + gateway("far", farPort, ""));
         TestNode near = named("near").dialling("far", farPort).start(resources);
 
-        for (Pair way : connect(near, far, "A").bothWays()) {
-            Traffic.assertOneCopyForEachSubscription(way.near, way.far);
+        for (Way way : connect(near, far, "A").bothWays()) {
+            Traffic.assertOneCopyForEachSubscription(way.from, way.to);
         }
     }
 
@@ -101,11 +103,11 @@ class ReferenceSuperClusterTest {
         TestNode near = named("near").withLogin("u", "secret").start(resources);
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, login + dialling(near)));
 
-        for (Pair way : connect(near, far, "A").bothWays()) {
-            Traffic.assertOneCopyForEachSubscription(way.near, way.far);
-            Traffic.assertInterestEndsWithTheLastSubscriber(way.near, way.far);
-            Traffic.assertQueuesPreferTheNearCluster(way.near, way.far);
-            Traffic.assertRequestsWithFreshInboxesAreAnswered(way.near, way.far, 10_000);
+        for (Way way : connect(near, far, "A").bothWays()) {
+            Traffic.assertOneCopyForEachSubscription(way.from, way.to);
+            Traffic.assertInterestEndsWithTheLastSubscriber(way.from, way.to);
+            Traffic.assertQueuesPreferTheNearCluster(way.from, way.to);
+            Traffic.assertRequestsWithFreshInboxesAreAnswered(way.from, way.to, 10_000);
         }
         assertThat(far.page("/gatewayz?accs=1")).contains("Interest-Only").doesNotContain("Optimistic");
         assertThat(far.log()).doesNotContain("[ERR]");
@@ -128,7 +130,9 @@ class ReferenceSuperClusterTest {
         far.restart();
 
         Pair after = connect(near, far, "A");
-        assertThat(request(after.far, "near.service", "hello").getData()).asString(UTF_8).isEqualTo("hello");
+        assertThat(request(after.far, "near.service", "hello").getData())
+                .asString(UTF_8)
+                .isEqualTo("hello");
         assertThat(publish(after.far, "work", before.near)).isEqualTo(take(queue));
 
         near.close();
@@ -148,27 +152,27 @@ class ReferenceSuperClusterTest {
                 """);
         TestNode near = named("near").dialling("far", farPort).start(resources);
         imports(near, "B", "price", Import.Responses.DEFAULT);
-        List<Pair> importers = connect(near, far, "A").bothWays();
-        List<Pair> exporters = connect(near, far, "B").bothWays();
+        List<Way> importers = connect(near, far, "A").bothWays();
+        List<Way> exporters = connect(near, far, "B").bothWays();
 
         for (int i = 0; i < 2; i++) {
-            Pair importer = importers.get(i);
-            Pair exporter = exporters.get(i);
-            Subscription same = importer.far.subscribe("*");
-            Subscription other = exporter.far.subscribe("*");
-            sync(importer.near, importer.far);
-            sync(exporter.near, exporter.far);
-            assertThat(publish(importer.near, "news", importer.far)).isEqualTo(take(same));
+            Way importer = importers.get(i);
+            Way exporter = exporters.get(i);
+            Subscription same = importer.to.subscribe("*");
+            Subscription other = exporter.to.subscribe("*");
+            sync(importer.from, importer.to);
+            sync(exporter.from, exporter.to);
+            assertThat(publish(importer.from, "news", importer.to)).isEqualTo(take(same));
 
-            Subscription inbox = importer.near.subscribe(importer.near.createInbox());
-            importer.near.publish("price", inbox.getSubject(), "apples".getBytes(UTF_8));
+            Subscription inbox = importer.from.subscribe(importer.from.createInbox());
+            importer.from.publish("price", inbox.getSubject(), "apples".getBytes(UTF_8));
             Message request = other.nextMessage(TIMEOUT);
             assertThat(request.getData()).asString(UTF_8).isEqualTo("apples");
-            exporter.far.publish(request.getReplyTo(), "3".getBytes(UTF_8));
+            exporter.to.publish(request.getReplyTo(), "3".getBytes(UTF_8));
             assertThat(inbox.nextMessage(TIMEOUT).getData()).asString(UTF_8).isEqualTo("3");
 
-            sync(exporter.near, exporter.far);
-            sync(importer.far, importer.near);
+            sync(exporter.from, exporter.to);
+            sync(importer.to, importer.from);
             assertThat(take(other)).isEmpty();
             assertThat(take(inbox)).isEmpty();
             same.unsubscribe();
@@ -195,8 +199,8 @@ class ReferenceSuperClusterTest {
         far.reload();
         far.awaitLog("Reloaded server configuration");
 
-        for (Pair way : connect(near, far, "LATE").bothWays()) {
-            Traffic.assertOneCopyForEachSubscription(way.near, way.far);
+        for (Way way : connect(near, far, "LATE").bothWays()) {
+            Traffic.assertOneCopyForEachSubscription(way.from, way.to);
         }
     }
 
@@ -224,7 +228,8 @@ class ReferenceSuperClusterTest {
     @EnumSource(Version.class)
     void shouldRejectAnUnknownClusterAndPassNothingFromOneClusterToAnother(Version version) throws Exception {
         int thirdPort = LoopbackPorts.free(1);
-        TestNode near = named("near").rejectingUnknown().dialling("far", farPort).start(resources);
+        TestNode near =
+                named("near").rejectingUnknown().dialling("far", farPort).start(resources);
         String onlyNear = "reject_unknown_cluster: true\n" + dialling(near);
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, onlyNear));
         ReferenceServer third = start(version, "third-1", ACCOUNTS + gateway("third", thirdPort, onlyNear));
@@ -254,7 +259,10 @@ class ReferenceSuperClusterTest {
         String tls = "advertise: localhost, tls { cert_file: '%s', key_file: '%s', ca_file: '%s', timeout: 60 }\n"
                 .formatted(keys.certificateFile(), keys.keyFile(), keys.certificateFile());
         ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, tls));
-        TestNode near = named("near").withTls(tls(untrusted, keys)).dialling("far", "localhost:" + farPort).start(resources);
+        TestNode near = named("near")
+                .withTls(tls(untrusted, keys))
+                .dialling("far", "localhost:" + farPort)
+                .start(resources);
         far.awaitLog("TLS gateway handshake error");
         assertThat(near.links()).isEmpty();
 
@@ -295,27 +303,38 @@ class ReferenceSuperClusterTest {
                 .storageType(StorageType.Memory)
                 .build();
         await().ignoreExceptions().until(() -> streams.addStream(orders) != null);
-        streams.addOrUpdateConsumer("ORDERS", ConsumerConfiguration.builder().durable("pull").build());
         streams.addOrUpdateConsumer(
-                "ORDERS", ConsumerConfiguration.builder().durable("push").deliverSubject("pushed").build());
+                "ORDERS", ConsumerConfiguration.builder().durable("pull").build());
+        streams.addOrUpdateConsumer(
+                "ORDERS",
+                ConsumerConfiguration.builder()
+                        .durable("push")
+                        .deliverSubject("pushed")
+                        .build());
         TestNode near = named("near").dialling("far", farPort).start(resources);
         Connection client = connect(near, far, "A").near;
 
         await().until(() -> !request(client, "orders.eu", "apples").isStatusMessage());
         Message pushed = client.subscribe("pushed").nextMessage(TIMEOUT);
         Message pulled = await().until(
-                () -> request(client, "$JS.API.CONSUMER.MSG.NEXT.ORDERS.pull", "1"), found -> !found.isStatusMessage());
+                        () -> request(client, "$JS.API.CONSUMER.MSG.NEXT.ORDERS.pull", "1"),
+                        found -> !found.isStatusMessage());
 
         for (Message each : List.of(pushed, pulled)) {
             assertThat(each.getSubject()).isEqualTo("orders.eu");
             assertThat(each.getReplyTo()).startsWith("$JS.ACK.").doesNotContain("@");
             each.ack();
             String consumer = each.metaData().getConsumer();
-            await().until(() -> streams.getConsumerInfo("ORDERS", consumer).getAckFloor().getStreamSequence() == 1);
+            await().until(() ->
+                    streams.getConsumerInfo("ORDERS", consumer).getAckFloor().getStreamSequence() == 1);
         }
 
         imports(near, Account.SYSTEM, "$JS.API.>", new Import.Responses(false, TIMEOUT_MILLIS, true));
-        assertThat(client.jetStreamManagement().getStreamInfo("ORDERS").getStreamState().getMsgCount()).isOne();
+        assertThat(client.jetStreamManagement()
+                        .getStreamInfo("ORDERS")
+                        .getStreamState()
+                        .getMsgCount())
+                .isOne();
     }
 
     /** With a gateway, JetStream runs only in a cluster. */
