@@ -1,5 +1,8 @@
 package io.stanchion.gateway.link;
 
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import java.util.ArrayList;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkTotals;
@@ -25,6 +28,16 @@ public final class LinkDirectory {
         final Map<CloseReason, Long> byReason = new EnumMap<>(CloseReason.class);
         LinkTraffic traffic = LinkTraffic.NONE;
         long failedHandshakes;
+    }
+
+    public NetworkStatus status(List<LinkServiceStatus> services) {
+        List<LinkStatus> links = new ArrayList<>();
+        Map<LinkProtocol, LinkTotals> totals = new EnumMap<>(LinkProtocol.class);
+        for (LinkProtocol protocol : LinkProtocol.values()) {
+            links.addAll(statuses(protocol));
+            totals.put(protocol, totals(protocol));
+        }
+        return new NetworkStatus(services, links, totals);
     }
 
     /** The established links, oldest first. */

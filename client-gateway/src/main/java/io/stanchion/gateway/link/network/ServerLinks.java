@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.network;
 
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.leaf.LeafNodes;
@@ -88,10 +89,19 @@ public final class ServerLinks implements AutoCloseable {
         services.forEach(LinkService::becomeLameDuck);
     }
 
+    /** Any thread. */
+    public NetworkStatus status() {
+        return context.links()
+                .status(services.stream()
+                        .map(LinkService::status)
+                        .filter(service -> service.port() > 0 || !service.remotes().isEmpty())
+                        .toList());
+    }
+
     /** Call it before the NATS server is closed, whose event loops the links use. */
     @Override
     public void close() {
-        services.forEach(LinkService::close);
         context.closeLinks();
+        services.forEach(LinkService::close);
     }
 }

@@ -1,5 +1,7 @@
 package io.stanchion.node.server;
 
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.node.server.link.NodeLinks;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -35,6 +37,7 @@ record RunningNodeView(
         ClusterMember member,
         ClientServices clients,
         ClusterLinks links,
+        NodeLinks serverLinks,
         FaultTolerance group,
         DirectorySize raftLogSize,
         Supplier<Instant> configLoaded)
@@ -207,6 +210,11 @@ record RunningNodeView(
     @Override
     public List<PeerStatus> peers() {
         return links.peers();
+    }
+
+    @Override
+    public NetworkStatus network() {
+        return serverLinks.status();
     }
 
     @Override

@@ -137,6 +137,7 @@ public final class StanchionNode implements AutoCloseable {
                 member,
                 clients,
                 links,
+                serverLinks,
                 group,
                 new DirectorySize(storage.data().raft()),
                 () -> configLoaded);

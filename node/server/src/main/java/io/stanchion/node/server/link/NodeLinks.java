@@ -1,5 +1,6 @@
 package io.stanchion.node.server.link;
 
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.link.NodeFacts.Topic;
@@ -117,6 +118,10 @@ public final class NodeLinks implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+    }
+
+    public NetworkStatus status() {
+        return links.status();
     }
 
     public LinkContext context() {
