@@ -38,7 +38,7 @@ final class LinkedCluster implements AutoCloseable {
             this.page = page;
         }
 
-        private String ofServer(int port, List<Integer> nodePorts) {
+        String ofServer(int port, List<Integer> nodePorts) {
             return switch (this) {
                 case HUB -> "leafnodes { remotes: [{ urls: %s }] }".formatted(urls(nodePorts));
                 case SPOKE -> "leafnodes { %s }".formatted(listen(port));
@@ -49,7 +49,7 @@ final class LinkedCluster implements AutoCloseable {
             };
         }
 
-        private String ofNode(int port, int serverPort) {
+        String ofNode(int port, int serverPort) {
             String server = urls(List.of(serverPort));
             return switch (this) {
                 case HUB -> "leafnodes { %s }%n".formatted(listen(port));
