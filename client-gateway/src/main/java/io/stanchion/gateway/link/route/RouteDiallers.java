@@ -112,6 +112,12 @@ final class RouteDiallers {
         return target != null && hasRoute.test(target.serverId);
     }
 
+    /** Whether a configured address has turned out to be a node of this cluster, which needs no route. */
+    boolean isOwnNode(String address) {
+        Target target = targets.get(address);
+        return target != null && target.isOwnNode;
+    }
+
     void close() {
         context.execute(() -> {
             isOpen = false;
@@ -158,7 +164,7 @@ final class RouteDiallers {
         /** Null while another route leads to the server. */
         private @Nullable Dialler dialler;
 
-        private boolean isOwnNode;
+        private volatile boolean isOwnNode;
         private int unconfirmedRoutes;
 
         private Target(String address) {

@@ -77,6 +77,7 @@ public final class Routes implements LinkService {
     public LinkServiceStatus status() {
         RouteConfig config = config();
         List<LinkServiceStatus.Remote> remotes = config.routes().stream()
+                .filter(url -> !diallers.isOwnNode(url.address()))
                 .map(url ->
                         new LinkServiceStatus.Remote("", List.of(url.address()), diallers.isConnected(url.address())))
                 .toList();
