@@ -140,6 +140,7 @@ public final class StanchionNode implements AutoCloseable {
                 member,
                 clients,
                 links,
+                serverLinks,
                 group,
                 new DirectorySize(storage.data().raft()),
                 () -> configLoaded);
