@@ -113,10 +113,9 @@ final class Round {
                     () -> nemesis.inject(
                             cluster,
                             random,
-                            what -> history.append(
-                                    history.event(Phase.INFO, Action.FAULT, 0).withNote(what))));
+                            what -> note(history, what)));
             cluster.awaitReady(settings.readyMax());
-            history.append(history.event(Phase.INFO, Action.FAULT, 0).withNote(FaultLog.HEALED));
+            note(history, FaultLog.HEALED);
             pass(BETWEEN_FAULTS);
         } while (System.nanoTime() - end < 0);
         sample(cluster, history);
@@ -258,13 +257,25 @@ final class Round {
                 .forEach(node -> history.append(NodeSample.take(history.event(Phase.INFO, Action.SAMPLE, 0), node)));
     }
 
+    /** The full collection pauses each node. For clients behind a link that is an outage, if it lasts long enough. */
     private static void weighHeaps(ProcessCluster cluster, HistoryWriter history) {
+        if (cluster.isLinked()) {
+            note(history, "full garbage collections");
+        }
         for (NodeProcess node : cluster.nodes()) {
             NodeSample.heapBytes(node)
                     .ifPresent(bytes -> history.append(history.event(Phase.INFO, Action.HEAP, 0)
                             .on("", node.id())
                             .stored(Event.NONE, bytes, false)));
         }
+        if (cluster.isLinked()) {
+            var unused = cluster.awaitServingNode();
+            note(history, FaultLog.LINKS_SERVED);
+        }
+    }
+
+    private static void note(HistoryWriter history, String fault) {
+        history.append(history.event(Phase.INFO, Action.FAULT, 0).withNote(fault));
     }
 
     /** Lets the clients run for a while; there is no event to wait for. */

@@ -1,5 +1,14 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -23,96 +32,120 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The Java streaming client at a real NATS server, which is linked to three nodes in each of the four ways. */
+/** The Java streaming client at a real NATS server, which is linked to three nodes in each of the four ways. The tests share the cluster. */
 @Soak
+@ParameterizedClass
+@MethodSource("io.stanchion.node.it.LinkedCluster#all")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StreamingBehindLinksIT {
-    private static final String EACH_LINK = "io.stanchion.node.it.LinkedCluster#all";
-    private static final String CHANNEL = "orders";
+    private static final String MARKER = "marker";
 
-    @ParameterizedTest
-    @MethodSource(EACH_LINK)
-    void shouldConnectPublishResumeADurableAndClose(Kind kind, Version version) throws Exception {
-        try (LinkedCluster linked = LinkedCluster.start(kind, version, 3)) {
-            TestNode leader = linked.cluster().awaitLeader();
-            for (String text : List.of("first session", "second session")) {
-                try (StreamingConnection session = linked.open("alice")) {
-                    publish(session, CHANNEL, text);
-                    Received received = new Received();
-                    Subscription durable = subscribe(
-                            session,
-                            CHANNEL,
-                            received,
-                            options().durableName("d").deliverAllAvailable().manualAcks());
-                    received.awaitTexts(text);
-                    received.ackAll();
-                    durable.close();
-                }
-                await().until(() ->
-                        leader.page("/streaming/serverz").path("clients").asInt(-1) == 0);
-            }
-            assertThat(leader.storedMessages()).isEqualTo(2);
+    private static LinkedCluster linked;
+
+    @Parameter(0)
+    Kind kind;
+
+    @Parameter(1)
+    Version version;
+
+    @BeforeParameterizedClassInvocation
+    static void start(Kind kind, Version version) throws Exception {
+        linked = LinkedCluster.start(kind, version, 3);
+    }
+
+    @AfterParameterizedClassInvocation(injectArguments = false)
+    static void stop() throws Exception {
+        try (LinkedCluster started = linked) {
+            linked = null;
         }
+    }
+
+    @Test
+    @Order(1)
+    void shouldConnectPublishResumeADurableAndClose() throws Exception {
+        TestNode leader = linked.cluster().awaitLeader();
+        for (String text : List.of("first session", "second session")) {
+            try (StreamingConnection session = linked.open("alice")) {
+                publish(session, "resumed", text);
+                Received received = new Received();
+                Subscription durable = subscribe(
+                        session, "resumed", received, options().durableName("d").deliverAllAvailable().manualAcks());
+                received.awaitTexts(text);
+                received.ackAll();
+                durable.close();
+            }
+            await().until(() -> leader.page("/streaming/serverz").path("clients").asInt(-1) == 0);
+        }
+        assertThat(leader.storedMessages()).isEqualTo(2);
     }
 
     /** The subscribers draw a copy of each publish to every node, which must not store it. */
-    @ParameterizedTest
-    @MethodSource(EACH_LINK)
-    void shouldStoreAsynchronousPublishesOnceAndInOrderWhileEveryNodeHasASubscriberToEverything(
-            Kind kind, Version version) throws Exception {
+    @Test
+    @Order(2)
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void shouldStoreAsynchronousPublishesOnceAndInOrderWhileEveryNodeHasASubscriberToEverything() throws Exception {
         int count = 100_000;
-        try (LinkedCluster linked = LinkedCluster.start(kind, version, 3)) {
-            List<AtomicInteger> copies = new ArrayList<>();
-            for (TestNode node : linked.cluster().nodes()) {
-                copies.add(countPublishes(linked.connect("nats://127.0.0.1:" + node.clientPort())));
-            }
-            StreamingConnection session = linked.open("alice");
-            Publisher publisher = new Publisher(session);
+        List<Connection> observers = new ArrayList<>();
+        List<AtomicInteger> copies = new ArrayList<>();
+        for (TestNode node : linked.cluster().nodes()) {
+            Connection observer = linked.connect("nats://127.0.0.1:" + node.clientPort());
+            observers.add(observer);
+            copies.add(countPublishes(observer));
+        }
+        try (StreamingConnection session = linked.open("bob")) {
+            await().until(() -> {
+                session.getNatsConnection().publish(MARKER, new byte[0]);
+                return copies.stream().allMatch(each -> each.get() >= 0);
+            });
+            Publisher publisher = new Publisher(session, "many");
             publisher.publish(count);
             publisher.awaitAcks();
 
-            assertStoredInOrder(session, count);
-            await().untilAsserted(() ->
-                    assertThat(copies).extracting(AtomicInteger::get).containsOnly(count + 1));
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource(EACH_LINK)
-    void shouldHideTheDeathOfALeaderThatDoesNotServeTheLink(Kind kind, Version version) throws Exception {
-        int batch = 1_000;
-        try (LinkedCluster linked = LinkedCluster.start(kind, version, 3)) {
-            TestCluster cluster = linked.cluster();
-            TestNode serving = linked.awaitServingNode();
-            if (cluster.awaitLeader() == serving) {
-                cluster.transfer(cluster.awaitFollower());
+            await().untilAsserted(() -> assertThat(copies).extracting(AtomicInteger::get).containsOnly(count));
+            for (Connection observer : observers) {
+                observer.close();
             }
-            StreamingConnection session = linked.open("alice");
-            Received live = new Received();
-            subscribe(session, CHANNEL, live, options().ackWait(Duration.ofSeconds(5)));
-            Publisher publisher = new Publisher(session);
-            publisher.publish(batch);
-
-            assertThat(cluster.stopLeader()).isNotSameAs(serving);
-            publisher.publish(batch);
-            linked.open("during-the-election").close();
-            publisher.awaitAcks();
-
-            await().until(() -> live.sequences().stream().distinct().count() == 2L * batch);
-            assertStoredInOrder(session, 2 * batch);
-            assertThat(linked.awaitServingNode()).isSameAs(serving);
-            assertThat(linked.lost()).isEmpty();
+            assertStoredInOrder(session, "many", count);
         }
     }
 
+    @Test
+    @Order(3)
+    void shouldHideTheDeathOfALeaderThatDoesNotServeTheLink() throws Exception {
+        int batch = 1_000;
+        TestCluster cluster = linked.cluster();
+        TestNode serving = linked.awaitServingNode();
+        if (cluster.awaitLeader() == serving) {
+            cluster.transfer(cluster.awaitFollower());
+        }
+        StreamingConnection session = linked.open("carol");
+        Received live = new Received();
+        subscribe(session, "failover", live, options().ackWait(Duration.ofSeconds(5)));
+        Publisher publisher = new Publisher(session, "failover");
+        publisher.publish(batch);
+
+        assertThat(cluster.stopLeader()).isNotSameAs(serving);
+        publisher.publish(batch);
+        linked.open("during-the-election").close();
+        publisher.awaitAcks();
+
+        await().until(() -> live.sequences().stream().distinct().count() == 2L * batch);
+        assertStoredInOrder(session, "failover", 2 * batch);
+        assertThat(linked.awaitServingNode()).isSameAs(serving);
+        assertThat(linked.lost()).isEmpty();
+    }
+
+    /** The count is -1 until a marker has shown that the real server knows the subscription. */
     private static AtomicInteger countPublishes(Connection connection) throws Exception {
-        AtomicInteger count = new AtomicInteger();
+        AtomicInteger count = new AtomicInteger(-1);
         connection
                 .createDispatcher(message -> {
                     if (message.getSubject().startsWith("_STAN.pub.")) {
                         count.incrementAndGet();
+                    } else if (message.getSubject().equals(MARKER)) {
+                        count.compareAndSet(-1, 0);
                     }
                 })
                 .subscribe(">");
@@ -121,10 +154,10 @@ class StreamingBehindLinksIT {
     }
 
     /** A last message proves that the channel holds nothing else. */
-    private static void assertStoredInOrder(StreamingConnection session, int count) throws Exception {
-        publish(session, CHANNEL, Integer.toString(count));
+    private static void assertStoredInOrder(StreamingConnection session, String channel, int count) throws Exception {
+        publish(session, channel, Integer.toString(count));
         Received stored = new Received();
-        subscribe(session, CHANNEL, stored, options().deliverAllAvailable().ackWait(TIMEOUT));
+        subscribe(session, channel, stored, options().deliverAllAvailable().ackWait(TIMEOUT));
         stored.awaitCount(count + 1);
         assertThat(stored.texts())
                 .isEqualTo(IntStream.rangeClosed(0, count)
@@ -138,18 +171,20 @@ class StreamingBehindLinksIT {
         private static final int IN_FLIGHT_MAX = 4_096;
 
         private final StreamingConnection session;
+        private final String channel;
         private final Semaphore window = new Semaphore(IN_FLIGHT_MAX);
         private final Queue<Exception> errors = new ConcurrentLinkedQueue<>();
         private int next;
 
-        Publisher(StreamingConnection session) {
+        Publisher(StreamingConnection session, String channel) {
+this.channel = channel;
             this.session = session;
         }
 
         void publish(int count) throws Exception {
             for (int i = 0; i < count; i++) {
                 window.acquire();
-                session.publish(CHANNEL, Integer.toString(next++).getBytes(UTF_8), (guid, error) -> {
+                session.publish(channel, Integer.toString(next++).getBytes(UTF_8), (guid, error) -> {
                     if (error != null) {
                         errors.add(error);
                     }
