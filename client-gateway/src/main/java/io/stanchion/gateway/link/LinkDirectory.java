@@ -1,14 +1,14 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.link.status.NetworkStatus;
-import io.stanchion.gateway.link.status.LinkServiceStatus;
-import java.util.ArrayList;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.status.LinkTraffic;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;

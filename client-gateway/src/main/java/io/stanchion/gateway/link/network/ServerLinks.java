@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link.network;
 
-import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.leaf.LeafNodes;
 import io.stanchion.gateway.link.route.RouteConfig;
 import io.stanchion.gateway.link.route.Routes;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.supercluster.SuperCluster;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
 import java.io.IOException;
@@ -94,7 +94,8 @@ public final class ServerLinks implements AutoCloseable {
         return context.links()
                 .status(services.stream()
                         .map(LinkService::status)
-                        .filter(service -> service.port() > 0 || !service.remotes().isEmpty())
+                        .filter(service ->
+                                service.port() > 0 || !service.remotes().isEmpty())
                         .toList());
     }
 

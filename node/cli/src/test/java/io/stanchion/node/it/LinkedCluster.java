@@ -1,6 +1,5 @@
 package io.stanchion.node.it;
 
-import java.util.function.IntFunction;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,7 +38,7 @@ final class LinkedCluster implements AutoCloseable {
             this.page = page;
         }
 
-        private String ofServer(int port, List<Integer> nodePorts) {
+        String ofServer(int port, List<Integer> nodePorts) {
             return switch (this) {
                 case HUB -> "leafnodes { remotes: [{ urls: %s }] }".formatted(urls(nodePorts));
                 case SPOKE -> "leafnodes { %s }".formatted(listen(port));
@@ -49,7 +49,7 @@ final class LinkedCluster implements AutoCloseable {
             };
         }
 
-        private String ofNode(int port, int serverPort) {
+        String ofNode(int port, int serverPort) {
             String server = urls(List.of(serverPort));
             return switch (this) {
                 case HUB -> "leafnodes { %s }%n".formatted(listen(port));
@@ -89,19 +89,29 @@ final class LinkedCluster implements AutoCloseable {
             throws IOException, InterruptedException {
         int serverPort = LoopbackPorts.free(1);
         List<Integer> ports = freePorts(size);
-        return start(kind, version, kind.ofServer(serverPort, ports), index -> kind.ofNode(ports.get(index), serverPort), size, streamingSettings);
+        return start(
+                kind,
+                version,
+                kind.ofServer(serverPort, ports),
+                index -> kind.ofNode(ports.get(index), serverPort),
+                size,
+                streamingSettings);
     }
 
     /** With the link settings of the caller, for the real server and for the node with each index. */
-    static LinkedCluster start(Kind kind, Version version, String ofServer, IntFunction<String> ofNode, int size, List<String> streamingSettings)
+    static LinkedCluster start(
+            Kind kind,
+            Version version,
+            String ofServer,
+            IntFunction<String> ofNode,
+            int size,
+            List<String> streamingSettings)
             throws IOException, InterruptedException {
         ReferenceServer reference = ReferenceServer.start(version, "reference", ofServer);
         AutoCloseable started = reference;
         try {
-            LinkedCluster linked = new LinkedCluster(
-                    kind,
-                    reference,
-                    TestCluster.startWith(ofNode, size, streamingSettings));
+            LinkedCluster linked =
+                    new LinkedCluster(kind, reference, TestCluster.startWith(ofNode, size, streamingSettings));
             started = linked;
             linked.awaitLinks();
             return linked;

@@ -1,8 +1,5 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.cluster.link.LinkAssigner;
-import io.stanchion.node.server.link.NodeLinks;
-
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
@@ -14,6 +11,7 @@ import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.cluster.ListenAddresses;
 import io.stanchion.node.cluster.NodeEvents;
 import io.stanchion.node.cluster.Quarantine;
+import io.stanchion.node.cluster.link.LinkAssigner;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.monitor.MonitorServer;
 import io.stanchion.node.monitor.Pages;
@@ -24,6 +22,7 @@ import io.stanchion.node.server.certificate.CertificateReloader;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.server.lifecycle.DrainDeadline;
 import io.stanchion.node.server.lifecycle.GracefulShutdown;
+import io.stanchion.node.server.link.NodeLinks;
 import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
@@ -117,7 +116,11 @@ public final class StanchionNode implements AutoCloseable {
 
         this.serverLinks = closeStack.add(
                 "ports for links",
-                new NodeLinks(config, clients.gateway(), links.facts(), () -> replica.machine().view().originNanos()));
+                new NodeLinks(
+                        config,
+                        clients.gateway(),
+                        links.facts(),
+                        () -> replica.machine().view().originNanos()));
         this.linkAssigner = newLinkAssigner();
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),
@@ -203,7 +206,8 @@ public final class StanchionNode implements AutoCloseable {
         serveOperators();
         closeStack.add(LEADERSHIP_TRANSFER, this::transferLeadership);
 
-        ReadinessGate opening = new ReadinessGate(healthCheck, links, replica, clients, serverLinks, timers, this::onOpen, events);
+        ReadinessGate opening =
+                new ReadinessGate(healthCheck, links, replica, clients, serverLinks, timers, this::onOpen, events);
         if (isReadySoon) {
             opening.begin(true);
         }

@@ -1,11 +1,11 @@
 package io.stanchion.node.server.link;
 
-import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.link.NodeFacts.Topic;
 import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.gateway.link.network.ServerLinks;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.node.config.NodeConfig;
 import java.io.IOException;
