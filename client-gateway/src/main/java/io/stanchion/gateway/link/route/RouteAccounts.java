@@ -10,6 +10,7 @@ import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.SystemImports;
+import io.stanchion.gateway.link.serving.ServedLink;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.proto.Login;
@@ -26,6 +27,7 @@ final class RouteAccounts {
     private final LinkContext context;
     private final Link link;
     private final RouteInfo peer;
+    private final ServedLink served;
     private final Subject systemAccount;
 
     /** Guarded by the lock under which the accounts call their listeners. */
@@ -40,6 +42,7 @@ final class RouteAccounts {
         this.peer = peer;
         this.permissions = permissions;
         this.systemAccount = Subject.of(context.accounts().system().name());
+        this.served = context.serving().open(link, Hop.ROUTE, "", peer.serverName());
         this.listener = context.accounts().listen(this::bind);
     }
 
@@ -64,6 +67,7 @@ final class RouteAccounts {
         } else {
             binding.accountLink().changeFilter(filter);
         }
+        binding.setSender(served.attach(binding.accountLink(), Login.ANONYMOUS, present.ofPeer()));
     }
 
     private LinkBinding newBinding(Account account, InterestFilter filter) {
@@ -119,5 +123,6 @@ final class RouteAccounts {
     /** The link closes the bindings itself. */
     void close() {
         listener.close();
+        served.close();
     }
 }
