@@ -214,7 +214,7 @@ class ReferenceRoutesTest {
         assertThat(Traffic.take(inOtherAccount)).isEmpty();
     }
 
-    /** JetStream in a cluster needs two members for its own Raft group. */
+    /** JetStream in a cluster needs two members for its own Raft group. They serve its API in the system account. */
     @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
@@ -228,6 +228,12 @@ class ReferenceRoutesTest {
         }
         node = resources.add(new RouteNode("a", settings().dialling(routePort)));
         await().until(() -> node.confirmedRoutes() == 2);
+        Import api = new Import(
+                Import.Kind.SERVICE,
+                "$SYS",
+                SubjectMapping.of("$JS.API.>", "$JS.API.>"),
+                new Import.Responses(false, TIMEOUT.toMillis(), true));
+        node.server.change("A", new AccountRules(AccountRules.Limits.NONE, List.of(api)));
         Connection here = here("A");
         StreamConfiguration stream = StreamConfiguration.builder()
                 .name("ORDERS")
@@ -342,11 +348,11 @@ class ReferenceRoutesTest {
         await().until(() -> !there.getServerInfo().getConnectURLs().contains(ours));
     }
 
+    /** 2.9 repeats its interest in the global account only. */
     @Soak
-    @ParameterizedTest
-    @EnumSource(Version.class)
-    void shouldGetTheInterestThatAReloadHasAllowedToExport(Version version) throws Exception {
-        real = startReal(version, "real", cluster(routePort, ""));
+    @Test
+    void shouldGetTheInterestThatAReloadHasAllowedToExport() throws Exception {
+        real = startReal(Version.LATEST, "real", cluster(routePort, ""));
         node = resources.add(new RouteNode(
                 "a", settings().dialling(routePort).with(own -> own.exports = allowing("_INBOX.>"))));
         Connection here = here("A");

@@ -87,6 +87,8 @@ public final class SystemServices implements AutoCloseable {
         newAccounts = node.accounts().listen(this::serve);
         repeat(timers, "account events", accountEvents::report, AccountEvents.PERIOD_SECONDS);
         repeat(timers, "statistics for operators", this::reportStatistics, STATISTICS_SECONDS);
+        MemberWatch members = new MemberWatch(envelope, this::reportStatistics);
+        repeat(timers, "new members", () -> members.check(node.network()), MemberWatch.PERIOD_SECONDS);
     }
 
     private static void repeat(ScheduledExecutorService timers, String name, Runnable task, long seconds) {
