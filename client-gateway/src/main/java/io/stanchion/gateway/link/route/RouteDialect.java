@@ -116,7 +116,14 @@ final class RouteDialect implements Dialect {
         } else if (RouteInfo.isName(serverId)) {
             RouteInfo.parse(info.text("ip"))
                     .ifPresent(address -> routes.diallers().onGossip(new ServerAddress(serverId, address)));
+            awaitControlThread();
         }
+    }
+
+    /** Stops reading until the queued work is done, so that a flood of INFO cannot fill that queue. */
+    private void awaitControlThread() {
+        link.pauseReading();
+        context.execute(link::resumeReading);
     }
 
     private void onFirstInfo(LinkJson info) {
@@ -198,6 +205,7 @@ final class RouteDialect implements Dialect {
         if (info.flag("ldm")) {
             server.onLameDuck();
             routes.table().publish();
+            awaitControlThread();
             return;
         }
         peerExports = info.rules("export");

@@ -1,15 +1,29 @@
 package io.stanchion.gateway.link.route;
 
-import io.stanchion.testkit.ReferenceServer;
+import static io.stanchion.gateway.link.route.RouteNode.allowing;
+import static io.stanchion.gateway.link.route.RouteNode.settings;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.nats.client.Connection;
+import io.nats.client.JetStreamSubscription;
+import io.nats.client.Message;
+import io.nats.client.PullSubscribeOptions;
+import io.nats.client.Subscription;
+import io.nats.client.api.StorageType;
+import io.nats.client.api.StreamConfiguration;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Import;
-import io.stanchion.gateway.security.TestKeys;
-import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.Traffic;
+import io.stanchion.gateway.security.TestKeys;
+import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,28 +34,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import static io.stanchion.gateway.link.route.RouteNode.allowing;
-import static io.stanchion.gateway.link.route.RouteNode.settings;
-
-import io.nats.client.Connection;
-import io.nats.client.JetStreamSubscription;
-import io.nats.client.Message;
-import io.nats.client.PullSubscribeOptions;
-import io.nats.client.Subscription;
-import io.nats.client.api.StorageType;
-import io.nats.client.api.StreamConfiguration;
-import io.stanchion.testkit.ReferenceServer.Version;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One node in a cluster of real servers, which keep their defaults. */
 class ReferenceRoutesTest {
@@ -140,7 +138,9 @@ class ReferenceRoutesTest {
 
         Connection again = there("A");
         Traffic.sync(again, here);
-        assertThat(Traffic.request(again, "ours", "back").getData()).asString(UTF_8).isEqualTo("back");
+        assertThat(Traffic.request(again, "ours", "back").getData())
+                .asString(UTF_8)
+                .isEqualTo("back");
     }
 
     @Soak
@@ -158,8 +158,9 @@ class ReferenceRoutesTest {
     /** One member is near and three are far. The bounds are more than nine standard deviations from the mean. */
     private static void assertQueueShares(Connection near, Connection far, String subject) throws InterruptedException {
         Subscription nearMember = near.subscribe(subject, "workers");
-        List<Subscription> farMembers =
-                Stream.generate(() -> far.subscribe(subject, "workers")).limit(3).toList();
+        List<Subscription> farMembers = Stream.generate(() -> far.subscribe(subject, "workers"))
+                .limit(3)
+                .toList();
         Subscription otherQueue = near.subscribe(subject, "auditors");
         Subscription plain = far.subscribe(subject);
         Traffic.sync(near, far);
@@ -244,7 +245,9 @@ class ReferenceRoutesTest {
         await().ignoreExceptions().until(() -> here.jetStream().publish("orders.new", null) != null);
 
         JetStreamSubscription consumer = here.jetStream()
-                .subscribe("orders.*", PullSubscribeOptions.builder().durable("reader").build());
+                .subscribe(
+                        "orders.*",
+                        PullSubscribeOptions.builder().durable("reader").build());
         consumer.pull(1);
         Message delivery = consumer.nextMessage(TIMEOUT);
         delivery.ackSync(TIMEOUT);
@@ -261,7 +264,8 @@ class ReferenceRoutesTest {
             throws Exception {
         TestKeys keys = TestKeys.generate(directory, "member", "localhost");
         TlsSettings tls = RoutesTest.tls(keys);
-        node = resources.add(new RouteNode("a", settings().withLogin("route", "s3cret").with(own -> own.tls = tls)));
+        node = resources.add(
+                new RouteNode("a", settings().withLogin("route", "s3cret").with(own -> own.tls = tls)));
         String block = """
                 authorization { user: route, password: s3cret, timeout: 30 }
                 tls { cert_file: "%1$s", key_file: "%2$s", ca_file: "%1$s", timeout: 30 }
@@ -305,7 +309,8 @@ class ReferenceRoutesTest {
         int ownPort = LoopbackPorts.free(1);
         real = startReal(version, "real", cluster(routePort, dialling(ownPort)));
         real.freeze();
-        node = resources.add(new RouteNode("a", settings().with(own -> own.port = ownPort).dialling(routePort)));
+        node = resources.add(
+                new RouteNode("a", settings().with(own -> own.port = ownPort).dialling(routePort)));
         real.resume();
 
         await().until(() -> node.confirmedRoutes() == 1);
@@ -323,7 +328,8 @@ class ReferenceRoutesTest {
     @ParameterizedTest
     @MethodSource("all")
     void shouldGiveItsClusterNameToAServerWithoutOne(Version version, Role role) throws Exception {
-        node = resources.add(new RouteNode("a", role == Role.DIALLING ? settings().dialling(routePort) : settings()));
+        node = resources.add(
+                new RouteNode("a", role == Role.DIALLING ? settings().dialling(routePort) : settings()));
         String routes = role == Role.DIALLING ? "" : dialling(node.port());
 
         real = startReal(version, "real", cluster(routePort, routes).replace("name: east,", ""));
@@ -353,8 +359,8 @@ class ReferenceRoutesTest {
     @Test
     void shouldGetTheInterestThatAReloadHasAllowedToExport() throws Exception {
         real = startReal(Version.LATEST, "real", cluster(routePort, ""));
-        node = resources.add(new RouteNode(
-                "a", settings().dialling(routePort).with(own -> own.exports = allowing("_INBOX.>"))));
+        node = resources.add(
+                new RouteNode("a", settings().dialling(routePort).with(own -> own.exports = allowing("_INBOX.>"))));
         Connection here = here("A");
         Connection there = there("A");
         Traffic.echo(there, "service");

@@ -1,11 +1,21 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.ReferenceServer;
-import java.util.function.IntFunction;
+import static io.stanchion.node.it.LinkedCluster.listen;
+import static io.stanchion.node.it.LinkedCluster.urls;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.Subscription;
 import io.stanchion.testkit.Documents;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
 import io.stanchion.testkit.TestOperator;
 import java.io.IOException;
@@ -18,26 +28,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import static io.stanchion.node.it.LinkedCluster.listen;
-import static io.stanchion.node.it.LinkedCluster.urls;
-
-import io.nats.client.Connection;
-import io.nats.client.Message;
-import io.nats.client.Nats;
-import io.nats.client.Options;
-import io.nats.client.Subscription;
-import io.stanchion.testkit.ReferenceServer.Version;
 
 /** Whole nodes as members of a cluster of real servers. */
 @Soak
@@ -114,8 +111,10 @@ class RoutesIT {
 
     /** Each client publishes, and each has a plain subscription and a member of one queue group. */
     private static void assertEachMessageArrivesOnce(List<Connection> clients, int each) {
-        List<Subscription> plain = clients.stream().map(client -> client.subscribe("work")).toList();
-        List<Subscription> members = clients.stream().map(client -> client.subscribe("work", "q")).toList();
+        List<Subscription> plain =
+                clients.stream().map(client -> client.subscribe("work")).toList();
+        List<Subscription> members =
+                clients.stream().map(client -> client.subscribe("work", "q")).toList();
         syncAll(clients);
 
         clients.forEach(client -> IntStream.range(0, each).forEach(i -> client.publish("work", null)));
@@ -123,7 +122,10 @@ class RoutesIT {
 
         long sent = (long) each * clients.size();
         assertThat(plain).extracting(Subscription::getPendingMessageCount).containsOnly(sent);
-        assertThat(members.stream().mapToLong(Subscription::getPendingMessageCount).sum()).isEqualTo(sent);
+        assertThat(members.stream()
+                        .mapToLong(Subscription::getPendingMessageCount)
+                        .sum())
+                .isEqualTo(sent);
         assertThat(members).allMatch(member -> member.getPendingMessageCount() > each / 2);
     }
 
@@ -182,7 +184,8 @@ class RoutesIT {
     void shouldSendNoEchoToASpokeClusterThatIsLinkedToANodeAndToAServer(Version version) throws Exception {
         List<Integer> leafPorts = LinkedCluster.freePorts(4);
         List<Integer> spokePorts = LinkedCluster.freePorts(2);
-        IntFunction<String> leafPort = index -> "leafnodes { %s, no_advertise: true }\n".formatted(listen(leafPorts.get(index)));
+        IntFunction<String> leafPort =
+                index -> "leafnodes { %s, no_advertise: true }\n".formatted(listen(leafPorts.get(index)));
         ReferenceServer member = open(
                 ReferenceServer.start(version, "member", cluster(serverPorts.get(0), List.of()) + leafPort.apply(3)));
         TestCluster nodes = open(TestCluster.startWith(
@@ -193,16 +196,20 @@ class RoutesIT {
         for (int i = 0; i < 2; i++) {
             String spoke = "cluster { name: edge, %s, routes: %s }\nleafnodes { remotes: [{ urls: %s }] }"
                     .formatted(listen(spokePorts.get(i)), urls(spokePorts), urls(List.of(leafPorts.get(3 * i))));
-            clients.add(connect(open(ReferenceServer.start(version, "spoke" + i, spoke)).port()));
+            clients.add(connect(
+                    open(ReferenceServer.start(version, "spoke" + i, spoke)).port()));
         }
         clients.add(connect(nodes.nodes().get(1).clientPort()));
-        List<Subscription> subscriptions = clients.stream().map(client -> client.subscribe("news")).toList();
+        List<Subscription> subscriptions =
+                clients.stream().map(client -> client.subscribe("news")).toList();
         syncAll(clients);
 
         clients.forEach(client -> client.publish("news", null));
         syncAll(clients);
 
-        assertThat(subscriptions).extracting(Subscription::getPendingMessageCount).containsOnly(4L);
+        assertThat(subscriptions)
+                .extracting(Subscription::getPendingMessageCount)
+                .containsOnly(4L);
     }
 
     /** The two samples, with test keys and free ports, and without what the fixtures set. */
@@ -272,9 +279,11 @@ class RoutesIT {
         ReferenceServer server = setup.startServer(version, setup.withOperator("jwt"));
         Connection there = setup.withJwt(server.port(), setup.shop);
 
-        assertEachMessageArrivesOnce(List.of(setup.withPassword(node.nodes().get(0).clientPort()), there), 300);
+        assertEachMessageArrivesOnce(
+                List.of(setup.withPassword(node.nodes().get(0).clientPort()), there), 300);
         assertStreamingAnswers(there, node);
-        assertThat(askAll(setup.withJwt(server.port(), setup.system), "$SYS.REQ.SERVER.PING", 2)).hasSize(2);
+        assertThat(askAll(setup.withJwt(server.port(), setup.system), "$SYS.REQ.SERVER.PING", 2))
+                .hasSize(2);
     }
 
     @ParameterizedTest
@@ -303,14 +312,18 @@ class RoutesIT {
                 setup.withOperator("there")
                         .replace(listen(nodePorts.get(1)), listen(nodePorts.get(0)))
                         .replace("resolver_preload {", preload.apply(onlyThere)));
-        TestNode node = setup.startNode(setup.withOperator("here").replace("resolver_preload {", preload.apply(onlyHere)))
+        TestNode node = setup.startNode(
+                        setup.withOperator("here").replace("resolver_preload {", preload.apply(onlyHere)))
                 .nodes()
                 .get(0);
         Connection operator = setup.withJwt(server.port(), setup.system);
         sync(operator, setup.withJwt(node.clientPort(), setup.system));
 
         Subscription answers = operator.subscribe(operator.createInbox());
-        operator.publish("$SYS.REQ.CLAIMS.UPDATE", answers.getSubject(), pushed.accountJwt().getBytes(UTF_8));
+        operator.publish(
+                "$SYS.REQ.CLAIMS.UPDATE",
+                answers.getSubject(),
+                pushed.accountJwt().getBytes(UTF_8));
 
         for (int i = 0; i < 2; i++) {
             assertThat(answers.nextMessage(TIMEOUT).getData()).asString(UTF_8).contains("jwt updated");
