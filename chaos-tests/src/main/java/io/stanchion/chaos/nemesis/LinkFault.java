@@ -53,7 +53,11 @@ record LinkFault(String name, ClusterRequirements requirements, List<Outage> out
                 new LinkFault(
                         "link-" + role + "-node",
                         needs,
-                        List.of(LinkFault::pauseServingBriefly, LinkFault::pauseServing, LinkFault::pauseLeader, LinkFault::killServing)),
+                        List.of(
+                                LinkFault::pauseServingBriefly,
+                                LinkFault::pauseServing,
+                                LinkFault::pauseLeader,
+                                LinkFault::killServing)),
                 new LinkFault(
                         "link-" + role + "-server", needs, List.of(LinkFault::pauseServer, LinkFault::killServer)));
     }

@@ -109,11 +109,7 @@ final class Round {
         do {
             sample(cluster, history);
             RoundFailure.injectFault(
-                    nemesis.name(),
-                    () -> nemesis.inject(
-                            cluster,
-                            random,
-                            what -> note(history, what)));
+                    nemesis.name(), () -> nemesis.inject(cluster, random, what -> note(history, what)));
             cluster.awaitReady(settings.readyMax());
             note(history, FaultLog.HEALED);
             pass(BETWEEN_FAULTS);

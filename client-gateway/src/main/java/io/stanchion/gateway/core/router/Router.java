@@ -1,11 +1,11 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;

@@ -1,14 +1,5 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -32,6 +23,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The Java streaming client at a real NATS server, which is linked to three nodes in each of the four ways. The tests share the cluster. */
@@ -71,12 +71,16 @@ class StreamingBehindLinksIT {
                 publish(session, "resumed", text);
                 Received received = new Received();
                 Subscription durable = subscribe(
-                        session, "resumed", received, options().durableName("d").deliverAllAvailable().manualAcks());
+                        session,
+                        "resumed",
+                        received,
+                        options().durableName("d").deliverAllAvailable().manualAcks());
                 received.awaitTexts(text);
                 received.ackAll();
                 durable.close();
             }
-            await().until(() -> leader.page("/streaming/serverz").path("clients").asInt(-1) == 0);
+            await().until(() ->
+                    leader.page("/streaming/serverz").path("clients").asInt(-1) == 0);
         }
         assertThat(leader.storedMessages()).isEqualTo(2);
     }
@@ -103,7 +107,8 @@ class StreamingBehindLinksIT {
             publisher.publish(count);
             publisher.awaitAcks();
 
-            await().untilAsserted(() -> assertThat(copies).extracting(AtomicInteger::get).containsOnly(count));
+            await().untilAsserted(() ->
+                    assertThat(copies).extracting(AtomicInteger::get).containsOnly(count));
             for (Connection observer : observers) {
                 observer.close();
             }
@@ -177,7 +182,7 @@ class StreamingBehindLinksIT {
         private int next;
 
         Publisher(StreamingConnection session, String channel) {
-this.channel = channel;
+            this.channel = channel;
             this.session = session;
         }
 

@@ -1,7 +1,5 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.server.external.LinkedPartitionAccess;
-import io.stanchion.node.server.external.PartitionClaim;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Requests;
 import io.stanchion.gateway.core.Term;
@@ -49,6 +47,8 @@ import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.resolver.ClaimReplies;
 import io.stanchion.node.server.external.ClientAccess;
 import io.stanchion.node.server.external.ExternalClientAccess;
+import io.stanchion.node.server.external.LinkedPartitionAccess;
+import io.stanchion.node.server.external.PartitionClaim;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.task.PeriodicTask;
 import io.stanchion.proto.LargeRecord;

@@ -1,9 +1,9 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.core.router.Router;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.gateway.stan.partition.Partition;
@@ -63,7 +63,9 @@ final class PartitionNode implements PartitionClaim.Node {
         StanSubjects subjects = new StanSubjects(streaming.clusterId(), streaming.discoverPrefix());
         PartitionClaim claim = closeStack.add(
                 "partition", new PartitionClaim(partition, streaming.limits().listedChannels(), subjects, nats, this));
-        if (config.cluster().isStandalone() && !streaming.waitsForImport() && streaming.external().isOn()) {
+        if (config.cluster().isStandalone()
+                && !streaming.waitsForImport()
+                && streaming.external().isOn()) {
             claim.claimAtStart();
         }
         return claim;

@@ -1,10 +1,10 @@
 package io.stanchion.node.config.settings;
 
-import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.partition.PatternSet;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
+import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.type.ValueTypes;

@@ -56,7 +56,8 @@ class PartitionSettingsTest {
                 streaming { partitioning: true, store_limits { channels { a: {} } }, %s }
                 """.formatted(setting);
 
-        assertThat(errorsOf(Files.writeString(directory.resolve("partition.conf"), text))).contains(error);
+        assertThat(errorsOf(Files.writeString(directory.resolve("partition.conf"), text)))
+                .contains(error);
     }
 
     private static String errorsOf(Path file) {
