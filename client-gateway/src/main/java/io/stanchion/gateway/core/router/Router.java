@@ -144,7 +144,7 @@ public final class Router implements MessageBus {
         if (replies.isRemembering() && replies.tryAnswer(message)) {
             return true;
         }
-        return interests.links().isEmpty() && !sharesRequests
+        return (interests.links().isEmpty() && !sharesRequests)
                 ? ClusterDelivery.deliver(message, interests)
                 : deliver(message, interests, null, Origin.LOCAL, ServiceMode.SERVED);
     }
