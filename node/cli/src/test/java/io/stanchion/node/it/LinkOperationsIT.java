@@ -74,8 +74,10 @@ class LinkOperationsIT {
                     assertThat(answerTo(garbage, port)).contains("-ERR");
                 }
             }
-            await().during(IDLE).until(() -> node.page(page).findValuesAsText("port").equals(ports));
-            assertThat(node.metrics()).noneMatch(line -> line.startsWith("stanchion_link_closed_total{") && line.contains("stale"));
+            await().during(IDLE)
+                    .until(() -> node.page(page).findValuesAsText("port").equals(ports));
+            assertThat(node.metrics())
+                    .noneMatch(line -> line.startsWith("stanchion_link_closed_total{") && line.contains("stale"));
 
             linked.reference().freeze();
             try {
