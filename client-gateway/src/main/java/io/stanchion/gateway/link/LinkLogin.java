@@ -77,7 +77,9 @@ final class LinkLogin {
             User found = findSlowly(authenticator, shown, nonce);
             link.execute(() -> {
                 passwordCheck = null;
-                link.resumeReading();
+                if (found != null) { // a refused link stays paused until its refusal is sent
+                    link.resumeReading();
+                }
                 conclude(shown, found, onAccepted);
             });
         };

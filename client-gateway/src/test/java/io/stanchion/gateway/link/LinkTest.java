@@ -108,7 +108,7 @@ class LinkTest {
         listener = node.listen(NO_TIMEOUTS, null);
 
         RawPeer wrong = node.connect(listener);
-        wrong.say("CONNECT {\"user\":\"u\",\"pass\":\"wrong\"}", "LS+ a");
+        wrong.say("CONNECT {\"user\":\"u\",\"pass\":\"wrong\"}", "INFO {}", "LS+ a");
         assertThat(wrong.readToEnd()).containsExactly("-ERR 'Authorization Violation'");
         assertThat(node.router.hasInterest(Subject.of("a"))).isFalse();
 
