@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,13 +32,13 @@ final class LinkedCluster implements AutoCloseable {
         SUPER_CLUSTER("/gatewayz"),
         ROUTE("/routez");
 
-        private final String page;
+        final String page;
 
         Kind(String page) {
             this.page = page;
         }
 
-        private String ofServer(int port, List<Integer> nodePorts) {
+        String ofServer(int port, List<Integer> nodePorts) {
             return switch (this) {
                 case HUB -> "leafnodes { remotes: [{ urls: %s }] }".formatted(urls(nodePorts));
                 case SPOKE -> "leafnodes { %s }".formatted(listen(port));
@@ -48,7 +49,7 @@ final class LinkedCluster implements AutoCloseable {
             };
         }
 
-        private String ofNode(int port, int serverPort) {
+        String ofNode(int port, int serverPort) {
             String server = urls(List.of(serverPort));
             return switch (this) {
                 case HUB -> "leafnodes { %s }%n".formatted(listen(port));
@@ -88,13 +89,29 @@ final class LinkedCluster implements AutoCloseable {
             throws IOException, InterruptedException {
         int serverPort = LoopbackPorts.free(1);
         List<Integer> ports = freePorts(size);
-        ReferenceServer reference = ReferenceServer.start(version, "reference", kind.ofServer(serverPort, ports));
+        return start(
+                kind,
+                version,
+                kind.ofServer(serverPort, ports),
+                index -> kind.ofNode(ports.get(index), serverPort),
+                size,
+                streamingSettings);
+    }
+
+    /** With the link settings of the caller, for the real server and for the node with each index. */
+    static LinkedCluster start(
+            Kind kind,
+            Version version,
+            String ofServer,
+            IntFunction<String> ofNode,
+            int size,
+            List<String> streamingSettings)
+            throws IOException, InterruptedException {
+        ReferenceServer reference = ReferenceServer.start(version, "reference", ofServer);
         AutoCloseable started = reference;
         try {
-            LinkedCluster linked = new LinkedCluster(
-                    kind,
-                    reference,
-                    TestCluster.startWith(index -> kind.ofNode(ports.get(index), serverPort), size, streamingSettings));
+            LinkedCluster linked =
+                    new LinkedCluster(kind, reference, TestCluster.startWith(ofNode, size, streamingSettings));
             started = linked;
             linked.awaitLinks();
             return linked;
@@ -125,7 +142,7 @@ final class LinkedCluster implements AutoCloseable {
                 .collect(Collectors.joining(", ", "[", "]"));
     }
 
-    private void awaitLinks() throws IOException, InterruptedException {
+    void awaitLinks() throws IOException, InterruptedException {
         await().until(() -> kind == Kind.HUB
                 || cluster.nodes().stream()
                         .allMatch(node -> node.page(kind.page).findValue("rtt") != null));
