@@ -36,7 +36,7 @@ final class ProxiedLinks implements AutoCloseable {
             case SUPER_CLUSTER ->
                 "gateway { name: far, %s, %s, gateways: [{ name: near, urls: %s }] }%n"
                         .formatted(listen(serverPort), advertise(toServer.get(0)), nodes);
-            case ROUTE -> "cluster { name: near, %s }%n".formatted(listen(serverPort));
+            case ROUTE -> "cluster { name: near, %s, %s }%n".formatted(listen(serverPort), advertise(toServer.get(0)));
         };
     }
 
@@ -49,7 +49,7 @@ final class ProxiedLinks implements AutoCloseable {
             case SUPER_CLUSTER ->
                 "gateway { name: near, %s, %s, gateways: [{ name: far, urls: %s }] }%n"
                         .formatted(listen, advertise(toNodes.get(index)), server);
-            case ROUTE -> "cluster { name: near, nats_routes: true, %s, routes: %s }%n".formatted(listen, server);
+            case ROUTE -> "cluster { name: near, nats_routes: true, %s, %s, routes: %s }%n".formatted(listen, advertise(toNodes.get(index)), server);
         };
     }
 
