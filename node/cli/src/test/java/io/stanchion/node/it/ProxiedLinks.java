@@ -16,6 +16,10 @@ final class ProxiedLinks implements AutoCloseable {
 
     private final Kind kind;
     private final int serverPort = LoopbackPorts.free(1);
+
+    /** Route peers advertise it, so that no server finds a way around a proxy. */
+    private final int closedPort = LoopbackPorts.free(1);
+
     private final List<Integer> nodePorts = LinkedCluster.freePorts(NODES);
     private final List<TcpProxy> toServer = new ArrayList<>();
     private final List<TcpProxy> toNodes = new ArrayList<>();
@@ -35,8 +39,8 @@ final class ProxiedLinks implements AutoCloseable {
             case SPOKE -> "leafnodes { %s, no_advertise: true }%n".formatted(listen(serverPort));
             case SUPER_CLUSTER ->
                 "gateway { name: far, %s, %s, gateways: [{ name: near, urls: %s }] }%n"
-                        .formatted(listen(serverPort), advertise(toServer.get(0)), nodes);
-            case ROUTE -> "cluster { name: near, %s, %s }%n".formatted(listen(serverPort), advertise(toServer.get(0)));
+                        .formatted(listen(serverPort), advertise(toServer.get(0).port()), nodes);
+            case ROUTE -> "cluster { name: near, %s, %s }%n".formatted(listen(serverPort), advertise(closedPort));
         };
     }
 
@@ -48,13 +52,13 @@ final class ProxiedLinks implements AutoCloseable {
             case SPOKE -> "leafnodes { remotes: [{ urls: %s }] }%n".formatted(server);
             case SUPER_CLUSTER ->
                 "gateway { name: near, %s, %s, gateways: [{ name: far, urls: %s }] }%n"
-                        .formatted(listen, advertise(toNodes.get(index)), server);
-            case ROUTE -> "cluster { name: near, nats_routes: true, %s, %s, routes: %s }%n".formatted(listen, advertise(toNodes.get(index)), server);
+                        .formatted(listen, advertise(toNodes.get(index).port()), server);
+            case ROUTE -> "cluster { name: near, nats_routes: true, %s, %s, routes: %s }%n".formatted(listen, advertise(closedPort), server);
         };
     }
 
-    private static String advertise(TcpProxy proxy) {
-        return "advertise: \"127.0.0.1:" + proxy.port() + "\"";
+    private static String advertise(int port) {
+        return "advertise: \"127.0.0.1:" + port + "\"";
     }
 
     /** Ends the links of one node. */
