@@ -36,7 +36,7 @@ final class ProxiedLinks implements AutoCloseable {
         String nodes = urls(toNodes.stream().map(TcpProxy::port).toList());
         return switch (kind) {
             case HUB -> "leafnodes { remotes: [{ urls: %s }] }%n".formatted(nodes);
-            case SPOKE -> "leafnodes { %s, no_advertise: true }%n".formatted(listen(serverPort));
+            case SPOKE -> "leafnodes { %s }%n".formatted(listen(serverPort));
             case SUPER_CLUSTER ->
                 "gateway { name: far, %s, %s, gateways: [{ name: near, urls: %s }] }%n"
                         .formatted(listen(serverPort), advertise(toServer.get(0).port()), nodes);
@@ -49,7 +49,7 @@ final class ProxiedLinks implements AutoCloseable {
         String listen = listen(nodePorts.get(index));
         return switch (kind) {
             case HUB -> "leafnodes { %s, no_advertise: true }%n".formatted(listen);
-            case SPOKE -> "leafnodes { remotes: [{ urls: %s }] }%n".formatted(server);
+            case SPOKE -> "leafnodes { remotes: [{ urls: %s, ignore_discovered_servers: true }] }%n".formatted(server);
             case SUPER_CLUSTER ->
                 "gateway { name: near, %s, %s, gateways: [{ name: far, urls: %s }] }%n"
                         .formatted(listen, advertise(toNodes.get(index).port()), server);
