@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.forwarding.LinkInterestListener;
 import io.stanchion.gateway.core.forwarding.LinkPeer;
 import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
+import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.core.forwarding.ServiceMode;
 import io.stanchion.proto.Login;
 import java.util.LinkedHashMap;
@@ -201,7 +202,15 @@ public final class RouterLink implements AutoCloseable {
 
         @Override
         public boolean accepts(Message message) {
-            return !isClosed && peer.accepts(message);
+            return !isClosed && !wouldActAsRequest(message) && peer.accepts(message);
+        }
+
+        /**
+         * A user can name the subject of a streaming request as an inbox. No service of this cluster takes what is sent there, but another
+         * partition would take it as a request of the link, with the link's rights.
+         */
+        private boolean wouldActAsRequest(Message message) {
+            return message.recipient() != null && router.streaming().isRequest(ReplyPrefix.strip(message.subject()));
         }
 
         @Override

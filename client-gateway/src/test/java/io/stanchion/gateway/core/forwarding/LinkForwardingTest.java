@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
@@ -18,6 +19,8 @@ import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -249,6 +252,20 @@ class LinkForwardingTest {
         router.shareRequestsWithLinks();
         publish("service", 1);
         assertThat(rival.sent).containsExactly("service probe [q]", "service [q]");
+    }
+
+    @Test
+    void shouldNotSendADeliveryToALinkIfItsInboxIsTheSubjectOfARequest() {
+        router.guardWith(new FixedStreamingGuard(List.of(Subject.of("_STAN.pub.>"))));
+        RecordingLink partition = link(Hop.ROUTE).subscribe(">");
+        Recipient ann = new Recipient(new Login("ann", true));
+
+        for (String inbox : List.of("_STAN.pub.secret", "inbox")) {
+            router.publish(new MessagePage(Subject.of(inbox), new byte[1], new int[] {1}, Term.of(1), ann));
+            router.publish(Message.to(ann.login(), Subject.of(inbox), null, Unpooled.EMPTY_BUFFER));
+        }
+
+        assertThat(partition.sent).containsExactly("inbox", "inbox");
     }
 
     @Test

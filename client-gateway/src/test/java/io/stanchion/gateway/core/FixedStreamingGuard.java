@@ -1,14 +1,11 @@
-package io.stanchion.gateway.link.leaf;
+package io.stanchion.gateway.core;
 
-import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.core.StreamingGuard;
-import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.List;
 
 /** A streaming service with these requests, without sessions, that permits every delivery. */
-record FixedStreamingGuard(List<Subject> requests) implements StreamingGuard {
+public record FixedStreamingGuard(List<Subject> requests) implements StreamingGuard {
     @Override
     public boolean isRequest(Subject subject) {
         return requests.stream().anyMatch(pattern -> pattern.matches(subject));
