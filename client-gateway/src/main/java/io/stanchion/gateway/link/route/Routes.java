@@ -11,16 +11,12 @@ import io.stanchion.gateway.link.wire.LinkProtocol;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes this node a member of a cluster of NATS servers. It has one route to each of them, and none to the other nodes of its Raft group.
  * Thread-safe.
  */
 public final class Routes implements LinkService {
-    private static final Logger log = LoggerFactory.getLogger(Routes.class);
-
     private final LinkContext context;
     private final LinkListener listener;
     private final RouteTable table;
@@ -45,7 +41,6 @@ public final class Routes implements LinkService {
     /** The ports for leaf nodes and for other clusters must be open already, because the first INFO of a route names them. */
     @Override
     public void open() throws IOException {
-        log.info("Cluster name is {}", context.clusterName());
         listener.open(link -> newDialect(link, null));
         context.facts().listen(Topic.ROUTED_SERVER, diallers::onRoutesChanged);
         context.facts().onOwnChange(() -> table.forEach(RouteDialect::onOwnFactsChanged));
