@@ -62,9 +62,9 @@ final class ConfigReloader {
             next = source.load();
             refuseLoginsBesideOpenPeerPort(next);
             HeapRequirement.check(next);
-            refuseSwitchOfPartitioning(next);
             Set<String> changed = changed(next);
             refuseRestartOfLinks(changed, next);
+            refuseSwitchOfPartitioning(next);
             next.links().checkFiles();
             Set<ReloadScope> reached = EnumSet.noneOf(ReloadScope.class);
             changed.forEach(key -> reached.add(scopeOf(key, next)));
@@ -121,10 +121,16 @@ final class ConfigReloader {
         }
     }
 
-    /** The setting changes what the list of channels means, so the list must not be applied without it. */
+    /** The setting changes what the list of channels means, and so does the first link of a partition. */
     private void refuseSwitchOfPartitioning(NodeConfig next) throws IOException {
         if (next.streaming().partitioning() != started.streaming().partitioning()) {
             throw new IOException("streaming.partitioning has changed; restart this node to put that in force");
+        }
+        if (next.streaming().partitioning()
+                && next.links().isOn()
+                && !started.links().isOn()) {
+            throw new IOException("this partition has started without links, so it would not check its channels against"
+                    + " those of other partitions; restart this node to put leafnodes.remotes in force");
         }
     }
 

@@ -41,6 +41,16 @@ class ConfigReloaderTest {
     }
 
     @Test
+    void shouldRefuseTheFirstRemoteOfAPartition() throws Exception {
+        String partition = "}, partitioning: true, store_limits { channels { orders: {} }";
+        NodeConfig next = config("leaf { remotes: [{ url: hub }] }", partition);
+        ConfigReloader configReloader = new ConfigReloader(config("", partition), () -> next, new EndpointFile());
+        configReloader.begin();
+
+        assertThat(configReloader.run(null, null)).endsWith("restart this node to put leafnodes.remotes in force");
+    }
+
+    @Test
     void shouldRefuseTheFirstLoginsWhileThePeerPortIsOpen() throws Exception {
         NodeConfig next = config("authorization { token: t }", ", secret: \"known to the nodes only\"");
         ConfigReloader configReloader = new ConfigReloader(config("", ""), () -> next, new EndpointFile());
