@@ -53,7 +53,9 @@ final class ProxiedLinks implements AutoCloseable {
             case SUPER_CLUSTER ->
                 "gateway { name: near, %s, %s, gateways: [{ name: far, urls: %s }] }%n"
                         .formatted(listen, advertise(toNodes.get(index).port()), server);
-            case ROUTE -> "cluster { name: near, nats_routes: true, %s, %s, routes: %s }%n".formatted(listen, advertise(closedPort), server);
+            case ROUTE ->
+                "cluster { name: near, nats_routes: true, %s, %s, routes: %s }%n"
+                        .formatted(listen, advertise(closedPort), server);
         };
     }
 
