@@ -111,6 +111,7 @@ final class RouteDialect implements Dialect {
             onFirstInfo(info);
         } else if (!info.text("gateway").isEmpty()) {
             peer.onOtherCluster(info);
+            awaitControlThread();
         } else if (serverId.equals(peer.info().serverId())) {
             onChangedInfo(peer, info);
         } else if (RouteInfo.isName(serverId)) {

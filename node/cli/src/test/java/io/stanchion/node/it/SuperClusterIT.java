@@ -111,7 +111,7 @@ class SuperClusterIT {
     void shouldAnswerAllRequestsWithFreshInboxesAlsoFromBehindLeafNodes(Version version) throws Exception {
         TestCluster near = startNear();
         int hubPort = LoopbackPorts.free(1);
-        String hub = "leafnodes { %s }%n".formatted(listen(hubPort));
+        String hub = "accounts { SYS {} }%nsystem_account: SYS%nleafnodes { %s }%n".formatted(listen(hubPort));
         ReferenceServer far =
                 add(ReferenceServer.start(version, "far-1", hub + gateway("far", "near", gatewayPorts.get(0))));
         awaitOutbound(near, "far");
