@@ -67,7 +67,7 @@ store:
     group: ""
 
   # The release serves only the channels in limits.channels. Install a release for each partition, all with the same stan.clusterID and
-  # stan.nats.url.
+  # stan.nats.url, or with links to each other.
   partitioning:
     enabled: false
 
