@@ -28,7 +28,7 @@ final class AcceptedRules implements LeafRules {
 
     private static final Subject PUBLISH_ACKS = Subject.of("_STAN.acks.>");
 
-    /** Before 2.11, a spoke checks an answer through a gateway with its prefix. */
+    /** A spoke of version 2.9 or 2.10 checks an answer through a gateway with its prefix. */
     private static final Subject ROUTED_REPLIES = Subject.of("_GR_.>");
 
     private final ClientAuthorizer authorizer;
@@ -138,6 +138,7 @@ final class AcceptedRules implements LeafRules {
         if (LeafSubjects.anyCovers(deniedBySpoke, pattern)) {
             return false;
         }
+        // The second case is an inbox of a user with channel permissions.
         return LeafSubjects.permitsInterest(permissions.subscribe(), pattern, group)
                 || (authorizer.isForStreamingOnly(pattern, group) && authorizer.maySubscribe(pattern, group));
     }
