@@ -98,10 +98,10 @@ final class LeafTraffic {
         return binding.accountLink().interestCount();
     }
 
-    /** Returns false if the rules forbid the message. A reply prefix does not hide its subject from them. */
+    /** Returns false if the rules forbid the message. They see the subject behind a reply prefix. A second prefix would hide it, and is refused. */
     boolean tryDeliver(MessageFrame frame) {
         SubjectMatch match = binding.match(ReplyPrefix.strip(frame.subject()));
-        if (LeafSubjects.isLocal(match.subject()) || !rules.takesMessage(match)) {
+        if (ReplyPrefix.isIn(match.subject()) || LeafSubjects.isLocal(match.subject()) || !rules.takesMessage(match)) {
             return false;
         }
         binding.deliver(frame);
