@@ -80,7 +80,11 @@ class DialledLeafTest {
         spoke.subscribe("admin.stop");
         ScriptedPeer hub = accept(port, "");
         hub.say("LS+ >");
-        hub.publish("admin.stop", "_GR_.aaaaaa.bbbbbb.admin.stop", "_GR_.aaaaaa.bbbbbb._GR_.cccccc.dddddd.admin.stop", "prices");
+        hub.publish(
+                "admin.stop",
+                "_GR_.aaaaaa.bbbbbb.admin.stop",
+                "_GR_.aaaaaa.bbbbbb._GR_.cccccc.dddddd.admin.stop",
+                "prices");
 
         assertThat(hub.sync()).contains("LS+ >").doesNotContain("LS+ admin.stop");
         assertThat(connect).contains("'deny_pub':['admin.>']");

@@ -134,7 +134,7 @@ class LeafClusterIT {
         assertOneCopy(hubs, spokes.nodes().stream().map(TestNode::clientPort));
     }
 
-    /** Each of the six servers has a subscriber and a publisher. One queue has a member on each side, and one queue only on ours. */
+    /** Each of the six servers has a subscriber and a publisher. One queue has a member on each side, and each side has a queue of its own. */
     private void assertOneCopy(TestCluster cluster, Stream<Integer> farPorts) throws Exception {
         List<Connection> near = connectToEach(cluster.nodes().stream().map(TestNode::clientPort));
         List<Connection> far = connectToEach(farPorts);
@@ -160,8 +160,9 @@ class LeafClusterIT {
         assertThat(plain).extracting(Subscription::getPendingMessageCount).containsOnly((long) total);
         assertThat(pendingOf(onlyNear)).isEqualTo(total);
         assertThat(pendingOf(onlyFar)).isEqualTo(total);
-        assertThat(subjectsOf(nearMember)).hasSize(total / 2).containsOnly("news.near");
-        assertThat(subjectsOf(farMember)).hasSize(total / 2).containsOnly("news.far");
+        assertThat(pendingOf(List.of(nearMember, farMember))).isEqualTo(total);
+        // Not the same for the far side: a cluster of 2.9 hubs does not always prefer its own members.
+        assertThat(subjectsOf(nearMember)).filteredOn("news.near"::equals).hasSize(total / 2);
     }
 
     private static long pendingOf(List<Subscription> members) {
