@@ -88,8 +88,7 @@ public final class Commands {
         } else if (command instanceof CloseSubscription close) {
             proto.setCloseSubscription(encode(close));
         } else if (command instanceof ReportProgress progress) {
-            proto.setProgress(
-                    ReportProgressProto.newBuilder().setTerm(progress.term()).addAllConsumers(progress.consumers()));
+            proto.setProgress(encode(progress));
         } else if (command instanceof DeadLetter deadLetter) {
             proto.setDeadLetters(encode(deadLetter));
         } else if (command instanceof Heartbeat heartbeat) {
@@ -160,6 +159,13 @@ public final class Commands {
                     .setLimits(limit.limits())
                     .setReset(limit.reset()));
         }
+    }
+
+    private static ReportProgressProto encode(ReportProgress progress) {
+        return ReportProgressProto.newBuilder()
+                .setTerm(progress.term())
+                .addAllConsumers(progress.consumers())
+                .build();
     }
 
     private static AppendProto encode(Append append) {
