@@ -98,9 +98,7 @@ public final class Commands {
         } else if (command instanceof BeginTerm beginTerm) {
             proto.setBeginTerm(BeginTermProto.newBuilder().setTerm(beginTerm.term()));
         } else if (command instanceof Configure configure) {
-            proto.setConfigure(ConfigureProto.newBuilder()
-                    .setSettings(configure.settings().toProto())
-                    .setTerm(configure.term()));
+            proto.setConfigure(encode(configure));
         } else if (command instanceof AwaitImport) {
             proto.setAwaitImport(AwaitImportProto.getDefaultInstance());
         } else if (command instanceof EndImport) {
@@ -126,6 +124,12 @@ public final class Commands {
             encodeChange(command, proto);
         }
         return proto.build();
+    }
+
+    private static ConfigureProto.Builder encode(Configure configure) {
+        return ConfigureProto.newBuilder()
+                .setSettings(configure.settings().toProto())
+                .setTerm(configure.term());
     }
 
     /** Encodes the commands of an administrator. */
