@@ -36,6 +36,9 @@ final class LinkInput implements LinkSink, LargeInput.Source {
     /** The answers to more could fill the memory for output, for which nobody is charged yet. */
     private static final int HANDSHAKE_OPERATIONS_MAX = 64;
 
+    /** How nats-server gives up a second route for its system account. It happens at each connect, and needs no action. */
+    private static final String NO_DEDICATED_ROUTE = "Not possible to have a dedicated route";
+
     final SingleWriterCounter messages = new SingleWriterCounter();
     final SingleWriterCounter bytes = new SingleWriterCounter();
     final SingleWriterCounter oversized = new SingleWriterCounter();
@@ -277,8 +280,10 @@ final class LinkInput implements LinkSink, LargeInput.Source {
     @Override
     public void onError(String text) {
         if (checkHandshakeLength()) {
-            gateway.clientErrors()
+            if (!text.startsWith(NO_DEDICATED_ROUTE)) {
+                gateway.clientErrors()
                     .write(link + " - " + link.protocol().title() + " Error '" + LinkIdentity.printable(text) + "'");
+            }
             link.dialect().onError(text);
         }
     }

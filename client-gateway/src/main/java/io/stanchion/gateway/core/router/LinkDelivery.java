@@ -9,10 +9,8 @@ import io.stanchion.gateway.core.forwarding.LinkInterest;
 import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +30,38 @@ final class LinkDelivery {
     private boolean reachesLinks = true;
     private boolean isTaken;
 
-    /** The queue groups that each next hop must serve; null while there is none. */
-    private @Nullable Map<NextHop, List<Subject>> assigned;
+    /** The next hops that must serve queue groups. Most messages have one or none, so this is a linked list and not a map. */
+    private @Nullable Assignment assigned;
 
     /** The result of the latest {@link #draw}. */
     private @Nullable NextHop drawn;
+
+    private static final class Assignment {
+        final NextHop next;
+        final @Nullable Assignment earlier;
+
+        /** Immutable while it has one group, so that a link can queue it without a copy. Empty when the message has been sent. */
+        List<Subject> groups;
+
+        Assignment(NextHop next, Subject group, @Nullable Assignment earlier) {
+            this.next = next;
+            this.earlier = earlier;
+            this.groups = List.of(group);
+        }
+
+        void add(Subject group) {
+            if (groups.size() == 1) {
+                groups = new ArrayList<>(groups);
+            }
+            groups.add(group);
+        }
+
+        List<Subject> take() {
+            List<Subject> taken = groups;
+            groups = List.of();
+            return taken;
+        }
+    }
 
     LinkDelivery(Message message, Origin origin, Interests interests) {
         this.message = message;
@@ -91,6 +116,9 @@ final class LinkDelivery {
         for (GroupInterest group : interests.groups()) {
             serve(group);
         }
+        if (interests.links().groups().isEmpty()) {
+            return;
+        }
         for (Subject name : interests.links().groups().keySet()) {
             if (interests.group(name) == null) {
                 serve(GroupInterest.empty(name));
@@ -128,17 +156,18 @@ final class LinkDelivery {
         if (members.size() + remote == 0) {
             return false;
         }
-        ThreadLocalRandom random = ThreadLocalRandom.current();
-        int start = (int) Math.min(random.nextLong(members.size() + remote), members.size());
+        long total = members.size() + remote;
+        long position = total == 1 ? 0 : ThreadLocalRandom.current().nextLong(total);
+        int start = (int) Math.min(position, members.size());
         if (offer(members, start, members.size())) {
             return true;
         }
         if (remote == 0) {
             return offer(members, 0, start);
         }
-        long position = random.nextLong(remote);
+        long far = position >= members.size() ? position - members.size() : ThreadLocalRandom.current().nextLong(remote);
         assign(
-                position < inMesh ? group.peerAt(members.size() + (int) position) : Objects.requireNonNull(route),
+                far < inMesh ? group.peerAt(members.size() + (int) far) : Objects.requireNonNull(route),
                 group.name());
         return true;
     }
@@ -147,10 +176,11 @@ final class LinkDelivery {
     private long draw(List<LinkInterest> members, LinkInterest.Rank rank) {
         drawn = null;
         long sum = 0;
-        for (LinkInterest each : members) {
+        for (int i = 0; i < members.size(); i++) { // without C2, each iterator is allocated
+            LinkInterest each = members.get(i);
             if (each.rank() == rank && isReachable(each)) {
                 sum += each.weight();
-                if (ThreadLocalRandom.current().nextLong(sum) < each.weight()) {
+                if (drawn == null || ThreadLocalRandom.current().nextLong(sum) < each.weight()) {
                     drawn = each.next();
                 }
             }
@@ -192,10 +222,20 @@ final class LinkDelivery {
     }
 
     private void assign(NextHop next, Subject group) {
-        if (assigned == null) {
-            assigned = new LinkedHashMap<>();
+        Assignment known = assignmentOf(next);
+        if (known == null) {
+            assigned = new Assignment(next, group, assigned);
+        } else {
+            known.add(group);
         }
-        assigned.computeIfAbsent(next, added -> new ArrayList<>(1)).add(group);
+    }
+
+    private @Nullable Assignment assignmentOf(NextHop next) {
+        Assignment each = assigned;
+        while (each != null && !each.next.equals(next)) {
+            each = each.earlier;
+        }
+        return each;
     }
 
     private void forward() {
@@ -205,21 +245,25 @@ final class LinkDelivery {
             }
         }
         NextHop latest = null;
-        for (LinkInterest each : interests.links().plain()) {
+        List<LinkInterest> plain = interests.links().plain();
+        for (int i = 0; i < plain.size(); i++) {
+            LinkInterest each = plain.get(i);
             if (!each.next().equals(latest) && !interests.hasClientsAt(each.next()) && isReachable(each)) {
                 latest = each.next();
                 forwardTo(latest);
             }
         }
-        if (assigned != null) {
-            assigned.forEach((next, groups) -> next.forward(message, groups, origin));
-            isTaken = true;
+        for (Assignment each = assigned; each != null; each = each.earlier) {
+            if (!each.groups.isEmpty()) {
+                each.next.forward(message, each.take(), origin);
+                isTaken = true;
+            }
         }
     }
 
     private void forwardTo(NextHop next) {
-        List<Subject> groups = assigned == null ? null : assigned.remove(next);
-        next.forward(message, groups == null ? List.of() : groups, origin);
+        Assignment assignment = assignmentOf(next);
+        next.forward(message, assignment == null ? List.of() : assignment.take(), origin);
         isTaken = true;
     }
 

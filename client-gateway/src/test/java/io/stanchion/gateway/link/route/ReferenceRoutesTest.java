@@ -228,7 +228,7 @@ class ReferenceRoutesTest {
             resources.add(ReferenceServer.start(version, "js" + port, accounts + store + cluster(port, routes)));
         }
         node = resources.add(new RouteNode("a", settings().dialling(routePort)));
-        await().until(() -> node.confirmedRoutes() == 2);
+        await("a route to each server").until(() -> node.confirmedRoutes() == 2);
         Import api = new Import(
                 Import.Kind.SERVICE,
                 "$SYS",
@@ -241,8 +241,8 @@ class ReferenceRoutesTest {
                 .subjects("orders.*")
                 .storageType(StorageType.Memory)
                 .build();
-        await().ignoreExceptions().until(() -> here.jetStreamManagement().addStream(stream) != null);
-        await().ignoreExceptions().until(() -> here.jetStream().publish("orders.new", null) != null);
+        await("a stream").ignoreExceptions().until(() -> here.jetStreamManagement().addStream(stream) != null);
+        await("a stored message").ignoreExceptions().until(() -> here.jetStream().publish("orders.new", null) != null);
 
         JetStreamSubscription consumer = here.jetStream()
                 .subscribe(
@@ -254,7 +254,7 @@ class ReferenceRoutesTest {
 
         assertThat(delivery.getSubject()).isEqualTo("orders.new");
         assertThat(delivery.getReplyTo()).doesNotContain("@");
-        await().until(() -> consumer.getConsumerInfo().getAckFloor().getStreamSequence() == 1);
+        await("the ack").until(() -> consumer.getConsumerInfo().getAckFloor().getStreamSequence() == 1);
     }
 
     @Soak
