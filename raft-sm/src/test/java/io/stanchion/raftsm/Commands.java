@@ -88,8 +88,7 @@ public final class Commands {
         } else if (command instanceof CloseSubscription close) {
             proto.setCloseSubscription(encode(close));
         } else if (command instanceof ReportProgress progress) {
-            proto.setProgress(
-                    ReportProgressProto.newBuilder().setTerm(progress.term()).addAllConsumers(progress.consumers()));
+            proto.setProgress(encode(progress));
         } else if (command instanceof DeadLetter deadLetter) {
             proto.setDeadLetters(encode(deadLetter));
         } else if (command instanceof Heartbeat heartbeat) {
@@ -99,9 +98,7 @@ public final class Commands {
         } else if (command instanceof BeginTerm beginTerm) {
             proto.setBeginTerm(BeginTermProto.newBuilder().setTerm(beginTerm.term()));
         } else if (command instanceof Configure configure) {
-            proto.setConfigure(ConfigureProto.newBuilder()
-                    .setSettings(configure.settings().toProto())
-                    .setTerm(configure.term()));
+            proto.setConfigure(encode(configure));
         } else if (command instanceof AwaitImport) {
             proto.setAwaitImport(AwaitImportProto.getDefaultInstance());
         } else if (command instanceof EndImport) {
@@ -127,6 +124,12 @@ public final class Commands {
             encodeChange(command, proto);
         }
         return proto.build();
+    }
+
+    private static ConfigureProto.Builder encode(Configure configure) {
+        return ConfigureProto.newBuilder()
+                .setSettings(configure.settings().toProto())
+                .setTerm(configure.term());
     }
 
     /** Encodes the commands of an administrator. */
@@ -160,6 +163,13 @@ public final class Commands {
                     .setLimits(limit.limits())
                     .setReset(limit.reset()));
         }
+    }
+
+    private static ReportProgressProto encode(ReportProgress progress) {
+        return ReportProgressProto.newBuilder()
+                .setTerm(progress.term())
+                .addAllConsumers(progress.consumers())
+                .build();
     }
 
     private static AppendProto encode(Append append) {
