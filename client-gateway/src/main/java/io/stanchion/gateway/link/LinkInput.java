@@ -282,7 +282,8 @@ final class LinkInput implements LinkSink, LargeInput.Source {
         if (checkHandshakeLength()) {
             if (!text.startsWith(NO_DEDICATED_ROUTE)) {
                 gateway.clientErrors()
-                    .write(link + " - " + link.protocol().title() + " Error '" + LinkIdentity.printable(text) + "'");
+                        .write(link + " - " + link.protocol().title() + " Error '" + LinkIdentity.printable(text)
+                                + "'");
             }
             link.dialect().onError(text);
         }

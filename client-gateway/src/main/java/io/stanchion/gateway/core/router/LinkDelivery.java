@@ -165,10 +165,10 @@ final class LinkDelivery {
         if (remote == 0) {
             return offer(members, 0, start);
         }
-        long far = position >= members.size() ? position - members.size() : ThreadLocalRandom.current().nextLong(remote);
-        assign(
-                far < inMesh ? group.peerAt(members.size() + (int) far) : Objects.requireNonNull(route),
-                group.name());
+        long far = position >= members.size()
+                ? position - members.size()
+                : ThreadLocalRandom.current().nextLong(remote);
+        assign(far < inMesh ? group.peerAt(members.size() + (int) far) : Objects.requireNonNull(route), group.name());
         return true;
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
 import io.nats.client.PullSubscribeOptions;
@@ -241,8 +242,15 @@ class ReferenceRoutesTest {
                 .subjects("orders.*")
                 .storageType(StorageType.Memory)
                 .build();
-        await("a stream").ignoreExceptions().until(() -> here.jetStreamManagement().addStream(stream) != null);
-        await("a stored message").ignoreExceptions().until(() -> here.jetStream().publish("orders.new", null) != null);
+        // Until JetStream has a leader, it answers nothing.
+        JetStreamOptions retried =
+                JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(2)).build();
+        await("a stream")
+                .ignoreExceptions()
+                .until(() -> here.jetStreamManagement(retried).addStream(stream) != null);
+        await("a stored message")
+                .ignoreExceptions()
+                .until(() -> here.jetStream(retried).publish("orders.new", null) != null);
 
         JetStreamSubscription consumer = here.jetStream()
                 .subscribe(
