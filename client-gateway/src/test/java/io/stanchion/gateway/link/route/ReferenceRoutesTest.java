@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
 import io.nats.client.PullSubscribeOptions;
@@ -228,7 +229,7 @@ class ReferenceRoutesTest {
             resources.add(ReferenceServer.start(version, "js" + port, accounts + store + cluster(port, routes)));
         }
         node = resources.add(new RouteNode("a", settings().dialling(routePort)));
-        await().until(() -> node.confirmedRoutes() == 2);
+        await("a route to each server").until(() -> node.confirmedRoutes() == 2);
         Import api = new Import(
                 Import.Kind.SERVICE,
                 "$SYS",
@@ -241,8 +242,15 @@ class ReferenceRoutesTest {
                 .subjects("orders.*")
                 .storageType(StorageType.Memory)
                 .build();
-        await().ignoreExceptions().until(() -> here.jetStreamManagement().addStream(stream) != null);
-        await().ignoreExceptions().until(() -> here.jetStream().publish("orders.new", null) != null);
+        // Until JetStream has a leader, it answers nothing.
+        JetStreamOptions retried =
+                JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(2)).build();
+        await("a stream")
+                .ignoreExceptions()
+                .until(() -> here.jetStreamManagement(retried).addStream(stream) != null);
+        await("a stored message")
+                .ignoreExceptions()
+                .until(() -> here.jetStream(retried).publish("orders.new", null) != null);
 
         JetStreamSubscription consumer = here.jetStream()
                 .subscribe(
@@ -254,7 +262,7 @@ class ReferenceRoutesTest {
 
         assertThat(delivery.getSubject()).isEqualTo("orders.new");
         assertThat(delivery.getReplyTo()).doesNotContain("@");
-        await().until(() -> consumer.getConsumerInfo().getAckFloor().getStreamSequence() == 1);
+        await("the ack").until(() -> consumer.getConsumerInfo().getAckFloor().getStreamSequence() == 1);
     }
 
     @Soak
