@@ -299,21 +299,27 @@ class ReferenceSuperClusterTest {
         ReferenceServer far = startJetStream(version, directory);
         Connection owner = resources.connect(far.port(), "A");
         // A request before the election of a leader gets no response, so requests are short and repeated.
-        JetStreamManagement streams = owner.jetStreamManagement(JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(2)).build());
+        JetStreamManagement streams = owner.jetStreamManagement(
+                JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(2)).build());
         StreamConfiguration orders = StreamConfiguration.builder()
                 .name("ORDERS")
                 .subjects("orders.*")
                 .storageType(StorageType.Memory)
                 .build();
         await().ignoreExceptions().until(() -> streams.addStream(orders) != null);
-        await().ignoreExceptions().until(() -> streams.addOrUpdateConsumer(
-                "ORDERS", ConsumerConfiguration.builder().durable("pull").build()) != null);
-        await().ignoreExceptions().until(() -> streams.addOrUpdateConsumer(
-                "ORDERS",
-                ConsumerConfiguration.builder()
-                        .durable("push")
-                        .deliverSubject("pushed")
-                        .build()) != null);
+        await().ignoreExceptions()
+                .until(() -> streams.addOrUpdateConsumer(
+                                "ORDERS",
+                                ConsumerConfiguration.builder().durable("pull").build())
+                        != null);
+        await().ignoreExceptions()
+                .until(() -> streams.addOrUpdateConsumer(
+                                "ORDERS",
+                                ConsumerConfiguration.builder()
+                                        .durable("push")
+                                        .deliverSubject("pushed")
+                                        .build())
+                        != null);
         TestNode near = named("near").dialling("far", farPort).start(resources);
         Connection client = connect(near, far, "A").near;
 
@@ -328,7 +334,11 @@ class ReferenceSuperClusterTest {
             assertThat(each.getReplyTo()).startsWith("$JS.ACK.").doesNotContain("@");
             each.ack();
             String consumer = each.metaData().getConsumer();
-            await().ignoreExceptions().until(() -> streams.getConsumerInfo("ORDERS", consumer).getAckFloor().getStreamSequence() == 1);
+            await().ignoreExceptions()
+                    .until(() -> streams.getConsumerInfo("ORDERS", consumer)
+                                    .getAckFloor()
+                                    .getStreamSequence()
+                            == 1);
         }
 
         imports(near, Account.SYSTEM, "$JS.API.>", new Import.Responses(false, TIMEOUT_MILLIS, true));
