@@ -268,11 +268,6 @@ public final class Router implements MessageBus {
         return Destinations.find(trie(), subject, recipient);
     }
 
-    /** Whether the {@link #destination} of this inbox is behind a link of this node or of another node. */
-    public boolean isBehindLink(Subject inbox) {
-        return destination(inbox, null) instanceof LinkInterest.Destination;
-    }
-
     /** Whether more than one node has a subscriber to exactly this subject. Each link counts as a node. */
     public boolean isOnSeveralNodes(Subject subject) {
         Interests interests = trie().exactly(subject);

@@ -295,7 +295,6 @@ class LinkForwardingTest {
         hub.join("inbox", null, 0).subscribe("inbox");
 
         assertThat(router.destination(INBOX, null)).isNotSameAs(first);
-        assertThat(router.isBehindLink(INBOX)).isTrue();
         assertThat(router.nodeOf(INBOX, "a")).isNull();
         assertThat(hub.link.hasAnnounced(INBOX)).isTrue();
         assertThat(leaf("").subscribe("*").link.hasAnnounced(INBOX)).isFalse();
