@@ -23,10 +23,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -38,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Soak
 @ParameterizedClass
 @MethodSource("io.stanchion.node.it.LinkedCluster#all")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StreamingBehindLinksIT {
     private static final String MARKER = "marker";
 
@@ -62,10 +59,19 @@ class StreamingBehindLinksIT {
         }
     }
 
+    @BeforeEach
+    void restartStoppedNodes() throws Exception {
+        for (TestNode node : linked.cluster().nodes()) {
+            if (!node.isRunning()) {
+                linked.cluster().restart(node);
+            }
+        }
+        linked.awaitLinks();
+    }
+
     @Test
-    @Order(1)
     void shouldConnectPublishResumeADurableAndClose() throws Exception {
-        TestNode leader = linked.cluster().awaitLeader();
+        TestNode node = linked.awaitServingNode();
         for (String text : List.of("first session", "second session")) {
             try (StreamingConnection session = linked.open("alice")) {
                 publish(session, "resumed", text);
@@ -80,14 +86,16 @@ class StreamingBehindLinksIT {
                 durable.close();
             }
             await().until(() ->
-                    leader.page("/streaming/serverz").path("clients").asInt(-1) == 0);
+                    !node.page("/streaming/clientsz").findValuesAsText("id").contains("alice"));
         }
-        assertThat(leader.storedMessages()).isEqualTo(2);
+        assertThat(node.page("/streaming/channelsz?channel=resumed")
+                        .path("msgs")
+                        .asInt())
+                .isEqualTo(2);
     }
 
     /** The subscribers draw a copy of each publish to every node, which must not store it. */
     @Test
-    @Order(2)
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void shouldStoreAsynchronousPublishesOnceAndInOrderWhileEveryNodeHasASubscriberToEverything() throws Exception {
         int count = 100_000;
@@ -117,7 +125,6 @@ class StreamingBehindLinksIT {
     }
 
     @Test
-    @Order(3)
     void shouldHideTheDeathOfALeaderThatDoesNotServeTheLink() throws Exception {
         int batch = 1_000;
         TestCluster cluster = linked.cluster();
@@ -140,6 +147,7 @@ class StreamingBehindLinksIT {
         assertStoredInOrder(session, "failover", 2 * batch);
         assertThat(linked.awaitServingNode()).isSameAs(serving);
         assertThat(linked.lost()).isEmpty();
+        session.close();
     }
 
     /** The count is -1 until a marker has shown that the real server knows the subscription. */
