@@ -132,11 +132,15 @@ final class LocalNodes {
 
         boolean couldBeStartedAs(Running configured) {
             NodeContact wanted = configured.contact;
-            return contact.clusterId().equals(wanted.clusterId())
-                    && (!contact.isStandalone()
-                            || (wanted.isStandalone()
-                                    && contact.store() == wanted.store()
-                                    && contact.directory().equals(wanted.directory())));
+            if (!contact.clusterId().equals(wanted.clusterId())) {
+                return false;
+            } else if (!contact.isStandalone()) {
+                return isInPartitionOf(configured);
+            }
+            return wanted.isStandalone()
+                    && contact.store() == NodeConfig.Store.FILE // no other store is identified by its directory
+                    && wanted.store() == NodeConfig.Store.FILE
+                    && contact.directory().equals(wanted.directory().toAbsolutePath());
         }
 
         /** Partitions have the same cluster ID, so only their members tell them apart. */
@@ -194,6 +198,10 @@ final class LocalNodes {
         while (running.isEmpty() && System.nanoTime() - end < 0) {
             pause();
             running = candidates(configFile);
+        }
+        if (running.isEmpty() && configFile != null) {
+            throw new IOException("no node runs on this machine with the configuration " + configFile
+                    + "; name the file that the node was started with, omit -c, or use --peer HOST:PORT");
         }
         return running;
     }
@@ -255,8 +263,9 @@ final class LocalNodes {
 
     private static Optional<Running> tryLoad(String file) {
         try {
-            return Optional.of(load(file));
-        } catch (IOException | InvalidConfigException e) {
+            NodeConfig config = new ConfigLoader(Program.STANCHION).loadAny(file);
+            return Optional.of(Running.of(0, NodeContact.of(config), TrustedUsers.ofCommand(file)));
+        } catch (InvalidConfigException e) {
             return Optional.empty(); // the file may still have the secret of a cluster
         }
     }

@@ -97,6 +97,14 @@ class LocalNodesTest {
     }
 
     @Test
+    void shouldNotTakeAnotherPartitionForTheOneInTheConfigurationFile() {
+        Running configured = withoutPeers(6222, true);
+
+        assertThat(LocalNodes.describedBy(Optional.of(configured), List.of(withoutPeers(7222, true), configured)))
+                .containsExactly(configured);
+    }
+
+    @Test
     void shouldTryNoPortWhereNoNodeIsSeen() {
         assertThatThrownBy(() -> LocalNodes.choose(List.of())).hasMessageContaining("no node runs on this machine");
         assertThatThrownBy(() -> LocalNodes.chooseAny(List.of())).hasMessageContaining("--peer HOST:PORT");
