@@ -24,6 +24,9 @@ import java.util.random.RandomGenerator;
  * and the node must recover its data from its peers.
  */
 record LatentCorruption(Part part) implements Nemesis {
+    static final ClusterRequirements FREQUENT_SCRUBS =
+            ClusterRequirements.PLAIN.andSettings("scrub_interval: \"2s\"", "scrub_rate: 64MB");
+
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     static List<Nemesis> variants() {
@@ -37,7 +40,7 @@ record LatentCorruption(Part part) implements Nemesis {
 
     @Override
     public ClusterRequirements requirements() {
-        return ClusterRequirements.PLAIN.andSettings("scrub_interval: \"2s\"", "scrub_rate: 64MB");
+        return FREQUENT_SCRUBS;
     }
 
     @Override

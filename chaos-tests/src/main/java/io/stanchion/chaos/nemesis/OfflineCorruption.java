@@ -1,5 +1,7 @@
 package io.stanchion.chaos.nemesis;
 
+import io.stanchion.chaos.cluster.Await;
+import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
@@ -26,6 +28,9 @@ import java.util.stream.Stream;
 record OfflineCorruption(Part part, FileCorruption corruption) implements Nemesis {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
+    /** Several scrubs. Damage to bytes that nobody reads is never noticed, so the wait may end without a result. */
+    private static final Duration SCRUB_LIMIT = Duration.ofSeconds(20);
+
     /** Which file, by the beginning of its name or by its ending. */
     enum Part {
         RAFT_SEGMENT("raft", "log_", ""),
@@ -48,6 +53,11 @@ record OfflineCorruption(Part part, FileCorruption corruption) implements Nemesi
         /** The label in the name of a nemesis. */
         String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        /** Whether a start reads only a part of such a file, and leaves the rest to a scrub. */
+        boolean isReadOnDemand() {
+            return this == TABLE || this == BLOB_FILE;
         }
 
         /** Its files, in an order that does not depend on the file system: only the seed may affect the choice. */
@@ -73,6 +83,11 @@ record OfflineCorruption(Part part, FileCorruption corruption) implements Nemesi
     }
 
     @Override
+    public ClusterRequirements requirements() {
+        return part.isReadOnDemand() ? LatentCorruption.FREQUENT_SCRUBS : ClusterRequirements.PLAIN;
+    }
+
+    @Override
     public Guarantee guarantee() {
         return Guarantee.SHORT;
     }
@@ -82,6 +97,7 @@ record OfflineCorruption(Part part, FileCorruption corruption) implements Nemesi
         NodeProcess node = Targets.FOLLOWER.choose(cluster, random).get(0);
         LogMark before = LogMark.of(node);
         boolean mustBeSeen = false;
+        Path file;
         try {
             node.terminate(STOP_LIMIT); // a graceful stop also writes tables, so there is a file to corrupt
             List<Path> files = part.filesOf(node);
@@ -89,7 +105,7 @@ record OfflineCorruption(Part part, FileCorruption corruption) implements Nemesi
                 faults.record(node.id() + " has no such file yet: nothing done");
                 return;
             }
-            Path file = files.get(random.nextInt(files.size()));
+            file = files.get(random.nextInt(files.size()));
             byte[] sound = Files.readAllBytes(file);
             boolean done = corruption.tryApply(file, random);
             mustBeSeen = part == Part.RAFT_SEGMENT
@@ -107,6 +123,8 @@ record OfflineCorruption(Part part, FileCorruption corruption) implements Nemesi
         }
         if (mustBeSeen) {
             before.awaitOneOf(LogMark.CORRUPTION_LINES);
+        } else if (part.isReadOnDemand()) { // the checks after the round read all of the database
+            Await.tryUntil(SCRUB_LIMIT, () -> before.hasOneOf(LogMark.CORRUPTION_LINES) || !Files.exists(file));
         }
     }
 
