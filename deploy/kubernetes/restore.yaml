@@ -1,6 +1,7 @@
 # Makes the data of the first node from the latest backup, as docs/tasks.md says. Here the release is called "orders". Write your names, your image
 # and the size of the volume into this file. If the chart has users, the volume "auth" must name their secret (auth.secret.name).
-# With store.sqlMirror.secret, add the variable SQL_MIRROR_SOURCE from that secret.
+# With store.sqlMirror.secret, add the variable SQL_MIRROR_SOURCE from that secret. Do the same for each existing secret with the URLs or the
+# password of a link: the stateful set shows the names of their variables.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -120,6 +120,27 @@ groups:
             One publish in a hundred takes longer than a second.
             Run "stanchion cluster status" to see which nodes are slow or behind, and check their disks.
 
+  - name: stanchion-links
+    rules:
+      - alert: StanchionLinkDown
+        expr: stanchion_link_remote_connected == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Node {{ $labels.instance }} has no {{ $labels.kind }} link to {{ $labels.remote }}.
+            Its log has the reason: look for "cannot connect to".
+
+      - alert: StanchionLinkRival
+        expr: stanchion_link_rivals > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Another streaming cluster with the same ID is behind a {{ $labels.kind }} link of node {{ $labels.instance }}, so clients behind that link are not served.
+            Give one of the clusters another ID, or another account.
+
   - name: stanchion-consumers
     rules:
       - alert: StanchionConsumerStuck

@@ -67,7 +67,7 @@ store:
     group: ""
 
   # The release serves only the channels in limits.channels. Install a release for each partition, all with the same stan.clusterID and
-  # stan.nats.url.
+  # stan.nats.url, or with links to each other.
   partitioning:
     enabled: false
 
@@ -136,6 +136,36 @@ auth:
   basic: {} # instead of the secret: users, or accounts with their users, as in the configuration; and noAuthUser
   systemAccount: ""
 
+# Links to other NATS servers. Helm puts URLs and passwords into a secret. In place of url, urls or password, "secret: {name, key}" names an
+# existing secret. Each tls is like nats.tls.
+leafnodes:
+  enabled: false # accept leaf nodes at port 7422. They log in like clients
+  loadBalancer: false # also at the load balancers, whose name is then advertised
+  advertise: "" # host:port for other servers, with $(POD_NAME) if you like; the name of the pod if empty
+  tls: {}
+  # The hubs to dial: {url or urls, account, credentials: {secret: {name, key}}, tls, denyImports, denyExports}. This tls uses only the files
+  # that it names.
+  remotes: []
+  config: "" # more lines for the block "leafnodes"
+gateway:
+  enabled: false # be a cluster of a super-cluster, at port 7522
+  name: ""
+  loadBalancer: false
+  advertise: ""
+  authorization: {} # user and password, the same in all clusters
+  tls: {}
+  gateways: [] # the other clusters: {name, url or urls}
+  rejectUnknownCluster: false
+  config: ""
+routes:
+  enabled: false # be members of a cluster of nats-server, at port 6224
+  name: "" # of that cluster
+  advertise: ""
+  authorization: {} # user and password, the same on all servers
+  tls: {}
+  urls: [] # of some of its servers, with the login: nats://user:password@nats-0.nats:6222
+  config: ""
+
 # A service for clients outside of Kubernetes.
 loadBalancer:
   enabled: false
@@ -166,8 +196,11 @@ networkPolicy:
     - namespaceSelector: {}
   monitoring: # add the namespace of Prometheus
     - podSelector: {}
+  leafnodes: [] # the servers that may connect to these three ports
+  gateway: []
+  routes: []
   ingress: [] # more rules, for example for WebSockets
-  egress: [] # if there are rules, the nodes reach only what these allow, each other, and the DNS. Think of NATS, database and account server
+  egress: [] # if there are rules, the nodes reach only what these allow, each other, and the DNS. Think of NATS, links, database and account server
 
 # Each node has the metrics itself. No other container is needed.
 exporter:

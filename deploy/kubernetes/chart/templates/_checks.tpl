@@ -33,6 +33,7 @@
 {{- fail "http_base_path would move the pages that the probes ask for; remove it from nats.config, and let your proxy strip the prefix" -}}
 {{- end -}}
 {{- include "stan.checkHeap" . -}}
+{{- include "stan.checkLinks" . -}}
 {{- end -}}
 
 {{/* A node refuses to start with less heap than this. Other settings may make it ask for more. */}}

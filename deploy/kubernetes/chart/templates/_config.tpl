@@ -12,6 +12,7 @@ logtime: {{ .Values.nats.logging.logtime }}
 {{- end }}
 {{- if not .Values.stan.nats.url }}
 {{- include "stan.config.clients" . }}
+{{- include "stan.config.links" . }}
 {{- else }}
 {{- /* Behind a NATS server, this limit sizes the memory for large messages. */}}
 {{- include "stan.config.limits" (pick .Values.nats.limits "maxPayload") }}

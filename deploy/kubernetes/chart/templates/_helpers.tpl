@@ -112,6 +112,7 @@ auth: {{ include "stan.name" . }}-users
 {{- else if .Values.auth.enabled }}
 auth: {{ required "auth.secret.name is missing; or list the users in auth.basic" .Values.auth.secret.name }}
 {{- end }}
+{{- include "stan.linkSecrets" . }}
 {{- end }}
 {{- end -}}
 
@@ -131,6 +132,11 @@ STREAMING_PASSWORD: {{ . | quote }}
 {{- end }}
 {{- with .Values.stan.auth.token }}
 STREAMING_TOKEN: {{ . | quote }}
+{{- end }}
+{{- end }}
+{{- range $variable, $source := include "stan.linkVariables" . | fromYaml }}
+{{- with $source.text }}
+{{ $variable }}: {{ . | quote }}
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -25,6 +25,11 @@
 {{- include "stan.fromSecret" (list "SQL_MIRROR_SOURCE" .name .key) }}
 {{- end }}
 {{- end }}
+{{- range $variable, $source := include "stan.linkVariables" . | fromYaml }}
+{{- with $source.secret }}
+{{- include "stan.fromSecret" (list $variable .name .key) }}
+{{- end }}
+{{- end }}
 {{- with .Values.stan.nats.serviceRoleAuth }}
 {{- if eq (toString .enabled) "true" }}
 {{- $cluster := required "stan.nats.serviceRoleAuth.natsClusterName is missing" .natsClusterName }}

@@ -35,6 +35,13 @@ spec:
     - name: client
       port: {{ $balancer.port }}
       targetPort: client
+    {{- range $link, $port := include "stan.linkPorts" $ | fromYaml }}
+    {{- if (get $.Values $link).loadBalancer }}
+    - name: {{ $link }}
+      port: {{ $port }}
+      targetPort: {{ $link }}
+    {{- end }}
+    {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -23,16 +23,24 @@ spec:
             matchLabels:
               stanchion.io/admin-of: {{ $name }}
     {{- /* In a rule, an empty list would mean everyone. Here it means nobody. */}}
-    {{- $sources := .clients }}
+    {{- $outside := list }}
     {{- if $.Values.loadBalancer.enabled }}
     {{- range $.Values.loadBalancer.sourceRanges | default (list "0.0.0.0/0" "::/0") }}
-    {{- $sources = append $sources (dict "ipBlock" (dict "cidr" .)) }}
+    {{- $outside = append $outside (dict "ipBlock" (dict "cidr" .)) }}
     {{- end }}
     {{- end }}
+    {{- $sources := concat .clients $outside }}
     {{- if and $sources (not $.Values.stan.nats.url) }}
     - ports: [{port: 4222}]
       from:
         {{- toYaml $sources | nindent 8 }}
+    {{- end }}
+    {{- range $link, $port := include "stan.linkPorts" $ | fromYaml }}
+    {{- with concat (get $.Values.networkPolicy $link) (ternary $outside list (not (empty (get $.Values $link).loadBalancer))) }}
+    - ports: [{port: {{ $port }}}]
+      from:
+        {{- toYaml . | nindent 8 }}
+    {{- end }}
     {{- end }}
     {{- with .monitoring }}
     - ports: [{port: 8222}]

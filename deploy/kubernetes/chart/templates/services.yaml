@@ -14,6 +14,11 @@ spec:
       port: 4222
       targetPort: client
     {{- end }}
+    {{- range $name, $port := include "stan.linkPorts" . | fromYaml }}
+    - name: {{ $name }}
+      port: {{ $port }}
+      targetPort: {{ $name }}
+    {{- end }}
     - name: monitor
       port: 8222
       targetPort: monitor
@@ -35,6 +40,10 @@ spec:
     {{- if not .Values.stan.nats.url }}
     - name: client
       port: 4222
+    {{- end }}
+    {{- range $name, $port := include "stan.linkPorts" . | fromYaml }}
+    - name: {{ $name }}
+      port: {{ $port }}
     {{- end }}
     - name: peers
       port: 6222

@@ -96,6 +96,9 @@ spec:
             - -client_advertise
             - {{ include "stan.advertise" . | quote }}
             {{- end }}
+            {{- with include "stan.linkArguments" . | trim }}
+            {{- . | nindent 12 }}
+            {{- end }}
           env:
             - name: POD_NAME
               valueFrom:
@@ -117,6 +120,10 @@ spec:
             {{- if not .Values.stan.nats.url }}
             - name: client
               containerPort: 4222
+            {{- end }}
+            {{- range $name, $port := include "stan.linkPorts" . | fromYaml }}
+            - name: {{ $name }}
+              containerPort: {{ $port }}
             {{- end }}
             - name: peers
               containerPort: 6222

@@ -22,6 +22,18 @@ tests:
         eval_time: 15m
         exp_samples: [{labels: "{}", value: 2}]
 
+  - name: a link that stays away raises an alert, a short interruption does not
+    interval: 30s
+    input_series:
+      - series: stanchion_link_remote_connected{job="stanchion",instance="a",kind="leaf",remote="$G hub:7422"}
+        values: 1 1 0x20
+      - series: stanchion_link_remote_connected{job="stanchion",instance="b",kind="leaf",remote="$G hub:7422"}
+        values: 1 1 0x5 1x15
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="StanchionLinkDown",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{labels: '{instance="a"}', value: 1}]
+
   - name: a cluster whose nodes are all down has no leader
     interval: 30s
     input_series:

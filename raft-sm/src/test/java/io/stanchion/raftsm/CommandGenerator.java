@@ -6,6 +6,7 @@ import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;
 import io.stanchion.raftsm.command.CloseSubscription;
@@ -54,6 +55,7 @@ final class CommandGenerator {
     private static final List<String> RESTORED = List.of("moved", "moved", "moved", "mail");
     private static final List<String> PATTERNS = List.of("orders", "*", ">", "Orders", "*.x", "mail");
     private static final List<String> CLIENTS = List.of("alice", "bob", "carol");
+    private static final List<String> LINKS = List.of("hub", "routes");
     private static final List<String> USERS = List.of("", "ann", "ben");
 
     private final SplittableRandom random;
@@ -70,8 +72,10 @@ final class CommandGenerator {
     Command next(MachineState state) {
         int dice = random.nextInt(100);
         if (dice < 33) {
-            return append();
-        } else if (dice < 35) {
+            return append(state);
+        } else if (dice < 34) {
+            return assignLinks(state);
+        } else if (dice < 36) {
             return moveDurable(state);
         } else if (dice < 50) {
             return subscribe();
@@ -109,7 +113,7 @@ final class CommandGenerator {
         };
     }
 
-    private Append append() {
+    private Append append(MachineState state) {
         List<Append.Publisher> publishers = new ArrayList<>();
         int total = 0;
         for (int i = random.nextInt(1, 4); i > 0; i--) {
@@ -118,10 +122,32 @@ final class CommandGenerator {
             int count = random.nextInt(1, random.nextInt(10) == 0 ? 20 : 4);
             long connectedNanos = count < 3 ? 0 : count;
             publishers.add(new Append.Publisher(
-                    connId, client, count, random.nextInt(30) == 0, Login.ANONYMOUS, connectedNanos, count % 2));
+                    connId,
+                    client,
+                    count,
+                    random.nextInt(30) == 0,
+                    Login.ANONYMOUS,
+                    connectedNanos,
+                    count % 2,
+                    linkEpoch(state)));
             total += count;
         }
         return new Append(channel(), publishers, Script.records(total, random.nextInt(2, 30)));
+    }
+
+    /** Mostly none, often a current one, and sometimes one that has just ended. */
+    private long linkEpoch(MachineState state) {
+        return random.nextInt(4) > 0
+                ? 0
+                : Math.max(0, state.linkAssignments().epochOf(pick(LINKS)) - random.nextInt(2));
+    }
+
+    private AssignLinks assignLinks(MachineState state) {
+        String name = pick(LINKS);
+        long replaces = random.nextInt(4) == 0
+                ? random.nextInt(3)
+                : state.linkAssignments().epochOf(name);
+        return new AssignLinks(name, pick(List.of("a", "b", "c")), random.nextInt(3), replaces);
     }
 
     /** So many messages that a subscriber has to work for a while. */
@@ -170,6 +196,7 @@ final class CommandGenerator {
                 .setHeartbeatInbox("hb." + client)
                 .setUser(pick(USERS))
                 .setSource(random.nextInt(3))
+                .setBehindLink(random.nextInt(4) == 0)
                 .setConnId(connId(random.nextInt(5) == 0 ? pick(CLIENTS) : client))
                 .build();
         boolean replace = registered != null && random.nextInt(3) == 0;

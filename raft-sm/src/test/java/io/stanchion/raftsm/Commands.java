@@ -32,6 +32,7 @@ import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.command.Ack;
 import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;
@@ -87,8 +88,7 @@ public final class Commands {
         } else if (command instanceof CloseSubscription close) {
             proto.setCloseSubscription(encode(close));
         } else if (command instanceof ReportProgress progress) {
-            proto.setProgress(
-                    ReportProgressProto.newBuilder().setTerm(progress.term()).addAllConsumers(progress.consumers()));
+            proto.setProgress(encode(progress));
         } else if (command instanceof DeadLetter deadLetter) {
             proto.setDeadLetters(encode(deadLetter));
         } else if (command instanceof Heartbeat heartbeat) {
@@ -98,9 +98,7 @@ public final class Commands {
         } else if (command instanceof BeginTerm beginTerm) {
             proto.setBeginTerm(BeginTermProto.newBuilder().setTerm(beginTerm.term()));
         } else if (command instanceof Configure configure) {
-            proto.setConfigure(ConfigureProto.newBuilder()
-                    .setSettings(configure.settings().toProto())
-                    .setTerm(configure.term()));
+            proto.setConfigure(encode(configure));
         } else if (command instanceof AwaitImport) {
             proto.setAwaitImport(AwaitImportProto.getDefaultInstance());
         } else if (command instanceof EndImport) {
@@ -114,6 +112,8 @@ public final class Commands {
             return compare.toProto();
         } else if (command instanceof RaiseFeatureLevel raise) {
             return raise.toProto();
+        } else if (command instanceof AssignLinks assign) {
+            return assign.toProto();
         } else if (command instanceof ReportDigest report) {
             return report.toProto();
         } else if (command instanceof ImportMessages restore) {
@@ -124,6 +124,12 @@ public final class Commands {
             encodeChange(command, proto);
         }
         return proto.build();
+    }
+
+    private static ConfigureProto.Builder encode(Configure configure) {
+        return ConfigureProto.newBuilder()
+                .setSettings(configure.settings().toProto())
+                .setTerm(configure.term());
     }
 
     /** Encodes the commands of an administrator. */
@@ -159,6 +165,13 @@ public final class Commands {
         }
     }
 
+    private static ReportProgressProto encode(ReportProgress progress) {
+        return ReportProgressProto.newBuilder()
+                .setTerm(progress.term())
+                .addAllConsumers(progress.consumers())
+                .build();
+    }
+
     private static AppendProto encode(Append append) {
         AppendProto.Builder proto =
                 AppendProto.newBuilder().setChannel(append.channel()).setRecords(append.records());
@@ -169,6 +182,7 @@ public final class Commands {
                         .setCount(publisher.count())
                         .setConnectedNanos(publisher.connectedNanos())
                         .setInstance(publisher.instance())
+                        .setLinkEpoch(publisher.linkEpoch())
                         .setAdmin(publisher.isAdmin())));
         return proto.build();
     }
@@ -242,6 +256,7 @@ public final class Commands {
                 .setPingMaxOut(session.getPingMaxOut())
                 .setSource(session.getSource())
                 .setUser(session.getUser())
+                .setBehindLink(session.getBehindLink())
                 .setReplaces(open.replaces())
                 .build();
     }

@@ -1,8 +1,10 @@
 package io.stanchion.raftsm;
 
 import io.stanchion.proto.command.ImportReply;
+import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.ExpireChannel;
@@ -33,6 +35,10 @@ final class Oracle {
     /** Channels that the leader will check when they have been idle for too long. */
     private final TreeSet<String> watched = new TreeSet<>();
 
+    /** The current epoch of each link, counted independently of the machine. */
+    private final Map<String, Long> epochs = new TreeMap<>();
+
+    private long lastEpoch;
     private long ledTerm;
 
     MachineState state() {
@@ -48,6 +54,7 @@ final class Oracle {
         ApplyContext context = new ApplyContext(term, index, state.advanceClock(term, timeNanos));
         Outcome outcome = command.apply(context, state);
         count(command, outcome.reply());
+        checkFence(command, outcome.reply());
         if (command instanceof ExpireChannel fired) {
             watched.remove(fired.channel() + " " + fired.channelId());
         }
@@ -75,6 +82,25 @@ final class Oracle {
                     ? restore.deletedBefore()
                     : restore.firstSequence() + restore.timestamps().size();
             published.merge(restore.channel(), Math.max(0, next - 1), Math::max);
+        }
+    }
+
+    private void checkFence(Command command, ReplyProto reply) {
+        if (command instanceof AssignLinks assign) {
+            boolean isCurrent = epochs.getOrDefault(assign.name(), 0L) == assign.replaces();
+            require(isCurrent != reply.hasRefusal(), "an assignment replaces only the current one", assign);
+            if (isCurrent) {
+                epochs.put(assign.name(), ++lastEpoch);
+            }
+        } else if (command instanceof Append append) {
+            long outdated = append.publishers().stream()
+                    .filter(publisher -> publisher.linkEpoch() != 0 && !epochs.containsValue(publisher.linkEpoch()))
+                    .mapToInt(Append.Publisher::count)
+                    .sum();
+            long fenced = reply.getAppend().getRefusedList().stream()
+                    .filter(refused -> refused.getRefusal().getCode() == Refusal.Code.LINK_REASSIGNED)
+                    .count();
+            require(fenced == outdated, "exactly the messages of former serving nodes are fenced", append);
         }
     }
 

@@ -44,6 +44,7 @@ import java.util.stream.Collectors;
  * <pre>
  * ack 1 1..3,5                               on the last ack inbox of subscription 1, or on the one that is named
  * unreported ack 1 4                         any line, and the leader ends before it has told the log
+ * epoch 2 close alice                        any command, from a link that was served under epoch 2
  * expire 1                                   the timer of subscription 1 fires
  * redeliver 1 present-until=2s               the inbox of subscription 1 has a listener again
  * deliveries-max 2                           messages become dead letters after two deliveries, in the channel dead.orders
@@ -64,6 +65,10 @@ final class Scenario {
     private long term = 1;
     private long index;
     private boolean isReporting = true;
+
+    /** For the next command only. */
+    private long linkEpoch;
+
     private ScriptedSink outlet = new ScriptedSink();
     private int deliveriesMax;
     private Dispatchers leader = newLeader();
@@ -136,6 +141,10 @@ final class Scenario {
                 String outcome = run(action.substring(words[0].length() + 1));
                 isReporting = true;
                 return outcome;
+            }
+            case "epoch" -> {
+                linkEpoch = Long.parseLong(words[1]);
+                return run(action.split("\\s+", 3)[2]);
             }
             case "early-start" -> {
                 leader.onSubscribeAnswered(script.ackInbox(words[1]));
@@ -242,8 +251,9 @@ final class Scenario {
                 .setIncarnation(1)
                 .setNumber(index)
                 .setTimeNanos(now)
-                .addCommands(Commands.encode(command))
+                .addCommands(Commands.encode(command).toBuilder().setLinkEpoch(linkEpoch))
                 .build();
+        linkEpoch = 0;
         String problem = BatchApplier.check(batch);
         if (!problem.isEmpty()) {
             throw new AssertionError(problem);
@@ -329,7 +339,8 @@ final class Scenario {
                         .collect(Collectors.joining(", "));
             case OPEN_SESSION ->
                 "taken by session=" + reply.getOpenSession().getRegisteredSession() + " "
-                        + reply.getOpenSession().getRegisteredHeartbeatInbox();
+                        + reply.getOpenSession().getRegisteredHeartbeatInbox()
+                        + (reply.getOpenSession().getRegisteredBehindLink() ? " behind a link" : "");
             case SUBSCRIBE -> "ok sub=" + reply.getSubscribe().getSubscription();
             case REMOVAL ->
                 "removed " + reply.getRemoval().getMessages() + " messages"

@@ -7,6 +7,7 @@ import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;
@@ -70,6 +71,8 @@ import java.util.TreeMap;
  * restore orders 5 10s,10s,12s follows=9s    messages 5 to 7 of another store, sent at these times, behind one that was sent at 9s
  * restore-durable orders alice durable=d group=g sent=7 pending=5,7
  * dead-letter 1 5 dead.orders of-term=1      message 5 of consumer 1 becomes a dead letter; without a channel it is only settled
+ * assign hub b replaces=1                    node b serves the links named hub, if their epoch is still 1
+ * publish bob@2 orders                       bob is behind a link that was served under epoch 2
  * </pre>
  */
 final class Script {
@@ -101,6 +104,7 @@ final class Script {
             case "ping" -> new PingSession(ByteString.copyFromUtf8(names.get(0)), Login.ANONYMOUS);
             case "takeover" -> new BeginTerm(number(options, "of-term", 0));
             case "tick" -> new Tick();
+            case "assign" -> new AssignLinks(names.get(0), names.get(1), 1, number(options, "replaces", 0));
             case "await-import" -> new AwaitImport();
             case "end-import" -> new EndImport();
             case "delete" -> new ExpireChannel(names.get(0), Long.parseLong(names.get(1)));
@@ -215,6 +219,7 @@ final class Script {
                 .setClientId(client)
                 .setHeartbeatInbox("hb." + client)
                 .setProtocol(1)
+                .setBehindLink(options.containsKey("behind-link"))
                 .setUser(options.getOrDefault("user", ""))
                 .setConnId(ByteString.copyFromUtf8(options.getOrDefault("conn", "conn-" + client)))
                 .build();
@@ -224,12 +229,16 @@ final class Script {
     private static Append publish(String publishers, String channel, Map<String, String> options) {
         List<Append.Publisher> list = new ArrayList<>();
         int total = 0;
-        for (String publisher : publishers.split(",", -1)) {
+        for (String word : publishers.split(",", -1)) {
+            String[] parts = word.split("@", -1);
+            String publisher = parts[0];
+            long epoch = parts.length == 1 ? 0 : Long.parseLong(parts[1]);
             int star = publisher.indexOf('*');
             int count = star < 0 ? 1 : Integer.parseInt(publisher.substring(star + 1));
             String name = star < 0 ? publisher : publisher.substring(0, star);
             ByteString connId = ByteString.copyFromUtf8(name.startsWith("conn:") ? name.substring(5) : "");
-            list.add(new Append.Publisher(connId, name, count, name.startsWith("operator:"), Login.ANONYMOUS));
+            list.add(new Append.Publisher(
+                    connId, name, count, name.startsWith("operator:"), Login.ANONYMOUS, 0, 0, epoch));
             total += count;
         }
         return new Append(channel, list, records(total, (int) number(options, "size", 5)));

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fault that leaves a majority causes no client errors: no operation fails, times out or hangs, and no session is
  * lost. Requests in flight on a broken connection are exempt, because the library cannot know their outcome and the
- * protocol has no retry. Such a publish may also be refused because later publishes have overtaken it.
+ * protocol has no retry. Such a publish may also be refused because later publishes have overtaken it. Behind a link, the same
+ * applies to requests that were sent during an outage.
  */
 public final class ClientErrors implements Checker {
     @Override
@@ -32,13 +33,14 @@ public final class ClientErrors implements Checker {
         Map<Operation, Event> open = new LinkedHashMap<>();
         List<Finding> findings = new ArrayList<>();
         Disconnects disconnects = Disconnects.in(input.history(), Action.DISCONNECT);
+        LinkOutages outages = LinkOutages.in(input);
         for (Event event : input.history().events()) {
             Operation operation = new Operation(event.process(), event.operation());
             if (event.phase() == Phase.INVOKE) {
                 open.put(operation, event);
             } else {
                 Event invoked = event.operation() > 0 ? open.remove(operation) : null;
-                if (isError(event) && !diedWithItsConnection(invoked, event, input.guarantee(), disconnects)) {
+                if (isError(event) && !wasLost(invoked, event, input.guarantee(), disconnects, outages)) {
                     String how = event.action() + " ended in " + event.phase() + ": " + event.note();
                     findings.add(finding(how, invoked, event));
                 }
@@ -70,8 +72,8 @@ public final class ClientErrors implements Checker {
                 || (event.phase() == Phase.INFO && event.operation() > 0);
     }
 
-    private static boolean diedWithItsConnection(
-            @Nullable Event invoked, Event ended, Guarantee guarantee, Disconnects disconnects) {
+    private static boolean wasLost(
+            @Nullable Event invoked, Event ended, Guarantee guarantee, Disconnects disconnects, LinkOutages outages) {
         if (invoked == null || (ended.phase() == Phase.FAIL && !ended.note().contains(StanErrors.OVERTAKEN))) {
             return false;
         }
@@ -79,6 +81,6 @@ public final class ClientErrors implements Checker {
                 && !ended.process().equals(ClientPlan.MISBEHAVING)) { // which disconnects on purpose
             return false;
         }
-        return disconnects.duringOperation(invoked, ended);
+        return outages.cover(invoked) || disconnects.duringOperation(invoked, ended);
     }
 }

@@ -36,7 +36,13 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         /** Each node's clock and fsync calls go through a libc interposer that can inject faults. */
         LIBC,
         /** The nodes are a fault-tolerance group on one data directory, and not a Raft cluster. */
-        SHARED_STORE;
+        SHARED_STORE,
+        /** The clients connect to a real nats-server, which is a leaf node of the cluster. */
+        HUB,
+        /** The clients connect to a real nats-server, of which each node is a leaf node. */
+        SPOKE,
+        /** The clients connect to a real nats-server, to which each node has a route. */
+        ROUTE;
 
         private Optional<String> tryOut() {
             return switch (this) {
@@ -45,6 +51,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
                 case DISKS -> NodeDisks.skipReason();
                 case SHARED_STORE -> Optional.empty();
                 case LIBC -> LibcInterposer.skipReason();
+                case HUB, SPOKE, ROUTE -> LinkedServer.skipReason();
             };
         }
     }
@@ -73,6 +80,12 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
 
     boolean hasNetworks() {
         return has(Part.NETWORKS) || has(Part.LOSSY_LINKS);
+    }
+
+    Optional<LinkedServer.Role> linkRole() {
+        return Stream.of(LinkedServer.Role.values())
+                .filter(role -> has(role.part))
+                .findFirst();
     }
 
     boolean has(Part part) {

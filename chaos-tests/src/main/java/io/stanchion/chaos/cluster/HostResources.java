@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The host resources of one cluster (networks, disks, libc interposer), which are released on close. */
+/** The host resources of one cluster (networks, disks, libc interposer, linked server), which are released on close. */
 final class HostResources implements AutoCloseable {
     private ClusterPlan plan;
     private @Nullable NodeNetworks networks;
     private @Nullable NodeDisks disks;
     private @Nullable LibcInterposer libc;
+    private @Nullable LinkedServer linked;
 
     private HostResources(ClusterPlan plan) {
         this.plan = plan;
@@ -47,10 +48,17 @@ final class HostResources implements AutoCloseable {
         if (needs.has(ClusterRequirements.Part.LIBC)) {
             libc = LibcInterposer.create(plan);
         }
+        linked = needs.linkRole()
+                .map(role -> LinkedServer.start(role, plan.nodes()))
+                .orElse(null);
     }
 
     ClusterPlan plan() {
         return plan;
+    }
+
+    String configurationOf(NodePlan node) {
+        return (linked == null ? "" : linked.configurationOf(node)) + plan.configurationOf(node);
     }
 
     ProcessEnvironment environmentOf(NodePlan node) {
@@ -81,8 +89,22 @@ final class HostResources implements AutoCloseable {
         return libc;
     }
 
+    boolean isLinked() {
+        return linked != null;
+    }
+
+    LinkedServer linked() {
+        if (linked == null) {
+            throw new IllegalStateException("this cluster is not linked to a nats-server");
+        }
+        return linked;
+    }
+
     @Override
     public void close() {
+        if (linked != null) {
+            linked.close();
+        }
         if (disks != null) {
             disks.close();
         }

@@ -27,7 +27,7 @@ final class Leftovers {
 
     /** Order matters: processes keep mounts and networks busy, and mounts keep directories. */
     static void sweep() {
-        ProcessHandle.allProcesses().filter(Leftovers::isNodeOfDeadRun).forEach(ProcessHandle::destroyForcibly);
+        ProcessHandle.allProcesses().filter(Leftovers::isServerOfDeadRun).forEach(ProcessHandle::destroyForcibly);
         deadMounts().forEach(mountPoint -> HostCommand.failureOf("umount", "-l", mountPoint));
         sweepNetworks();
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
@@ -59,10 +59,12 @@ final class Leftovers {
                 .toList();
     }
 
-    /** A process that only reads the files of a dead run is not a node. */
-    private static boolean isNodeOfDeadRun(ProcessHandle process) {
+    /** A process that only reads the files of a dead run is not a server. */
+    private static boolean isServerOfDeadRun(ProcessHandle process) {
         List<String> arguments = List.of(process.info().arguments().orElse(new String[0]));
-        return arguments.contains("-cluster_node_id") && arguments.stream().anyMatch(Leftovers::isDead);
+        boolean isNatsServer = process.info().command().orElse("").endsWith("/nats-server");
+        return (isNatsServer || arguments.contains("-cluster_node_id"))
+                && arguments.stream().anyMatch(Leftovers::isDead);
     }
 
     private static List<String> deadMounts() {

@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,6 +31,8 @@ public final class ProcessCluster implements AutoCloseable {
     /** Generous, because a start is slow on a machine that is busy with a build. */
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
 
+    private static final String SERVED = "served";
+
     private final List<NodeProcess> nodes;
     private final HostResources parts;
     private final Thread hook;
@@ -44,7 +49,7 @@ public final class ProcessCluster implements AutoCloseable {
         this.parts = parts;
         List<NodeProcess> created = new ArrayList<>();
         for (NodePlan node : plan.nodes()) {
-            created.add(new NodeProcess(node, plan.configurationOf(node), parts.environmentOf(node)));
+            created.add(new NodeProcess(node, parts.configurationOf(node), parts.environmentOf(node)));
         }
         nodes = List.copyOf(created);
         hook = new Thread(this::cleanUp, "cluster-clean-up");
@@ -102,6 +107,41 @@ public final class ProcessCluster implements AutoCloseable {
         if (hasSharedStore()) {
             var unused = awaitActive(nodes, limit);
         }
+        if (isLinked()) {
+            var unused = awaitServingNode();
+        }
+    }
+
+    /** Whether the clients connect to a real nats-server that is linked to the nodes. */
+    public boolean isLinked() {
+        return parts.isLinked();
+    }
+
+    /** Only in a cluster that {@link #isLinked}. */
+    public LinkedServer linked() {
+        return parts.linked();
+    }
+
+    /**
+     * Waits until all links are up, and returns the node that serves the streaming clients behind them.
+     *
+     * @throws NodeException if a link stays down, or if not exactly one node serves
+     */
+    public NodeProcess awaitServingNode() {
+        Map<NodeProcess, String> states = new HashMap<>();
+        boolean isServed = Await.tryUntil(LinkedServer.RECOVERY_LIMIT, () -> {
+            states.clear();
+            nodes.forEach(node -> node.monitor().linkStates(linked().page()).forEach(state -> states.put(node, state)));
+            return states.size() == linked().linkCount() && Collections.frequency(states.values(), SERVED) == 1;
+        });
+        if (!isServed) {
+            throw new NodeException(
+                    "expected " + linked().linkCount() + " links, one of them served, but found " + states.values());
+        }
+        return nodes.stream()
+                .filter(node -> SERVED.equals(states.get(node)))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Whether the nodes are a fault-tolerance group on one data directory. */

@@ -23,6 +23,11 @@ public final class Nemeses {
                 .toList();
     }
 
+    /** Those for clients behind a link to a real nats-server. */
+    public static List<Nemesis> ofLinks() {
+        return LinkFault.variants();
+    }
+
     public static Optional<Nemesis> named(String name) {
         return ALL.stream().filter(nemesis -> nemesis.name().equals(name)).findFirst();
     }
@@ -47,6 +52,7 @@ public final class Nemeses {
         all.add(new ReconnectStorm());
         all.addAll(GcPause.variants());
         all.addAll(ActiveServerFault.variants());
+        all.addAll(LinkFault.variants());
         return List.copyOf(all);
     }
 }

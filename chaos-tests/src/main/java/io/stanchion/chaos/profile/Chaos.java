@@ -56,6 +56,8 @@ public final class Chaos implements Callable<Integer> {
         LONG,
         /** One round of each nemesis for a fault-tolerance group. */
         FT,
+        /** One round of each nemesis for clients behind a link. */
+        LINKS,
         /** One round of one nemesis. */
         ONE;
 
@@ -86,7 +88,8 @@ public final class Chaos implements Callable<Integer> {
     @Option(
             names = "--time",
             paramLabel = "S",
-            description = "Seconds of each round (soak: 6, ft and one: 20), or of the whole run (long: 7200).")
+            description =
+                    "Seconds of each round (soak and links: 6, ft and one: 20), or of the whole run (long: 7200).")
     private long seconds;
 
     @Option(names = "--tls", description = "For profile one: mutual TLS between the nodes.")
@@ -137,7 +140,7 @@ public final class Chaos implements Callable<Integer> {
         able.sort(Comparator.comparingLong(nemesis -> roundTable.roundsOf(nemesis.name()))); // stable: the order stays
         return switch (profile) {
             case CI -> RoundMatrix.GATE.stream().filter(round -> able.contains(round.nemesis()));
-            case SOAK -> RoundMatrix.cycle(able, seed, timeOr(6)).limit(able.size());
+            case SOAK, LINKS -> RoundMatrix.cycle(able, seed, timeOr(6)).limit(able.size());
             case FT -> RoundMatrix.cycle(able, seed, timeOr(20)).limit(able.size());
             case LONG -> {
                 long end = System.nanoTime() + timeOr(7200).toNanos();
@@ -210,6 +213,7 @@ public final class Chaos implements Callable<Integer> {
             case CI -> RoundMatrix.GATE.stream().map(RoundPlan::nemesis).toList();
             case SOAK, LONG -> Nemeses.all();
             case FT -> Nemeses.ofFaultTolerance();
+            case LINKS -> Nemeses.ofLinks();
             case ONE ->
                 List.of(Nemeses.named(nemesisName)
                         .orElseThrow(() -> new ClusterException("there is no nemesis \"" + nemesisName + "\", only "

@@ -4,15 +4,13 @@ import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.model.FaultLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The longest pause in publish acknowledgements during each fault. */
 final class Pauses {
-    /** The note in the history when a fault is healed. */
-    static final String HEALED = "all nodes are ready";
-
     private Pauses() {}
 
     /**
@@ -25,9 +23,9 @@ final class Pauses {
         List<Long> pauses = new ArrayList<>();
         Event begin = null;
         for (Event fault : history.select(Action.FAULT, Phase.INFO).toList()) {
-            if (begin == null && !fault.note().equals(HEALED)) {
+            if (begin == null && !fault.note().equals(FaultLog.HEALED)) {
                 begin = fault;
-            } else if (begin != null && fault.note().equals(HEALED)) {
+            } else if (begin != null && fault.note().equals(FaultLog.HEALED)) {
                 pauses.add(TimeUnit.NANOSECONDS.toMillis(longest(acks, begin.nanos(), fault.nanos())));
                 begin = null;
             }

@@ -17,6 +17,7 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.ClientProcess;
@@ -75,6 +76,11 @@ final class Round {
                 for (NodeProcess node : cluster.nodes()) {
                     keepLog(node);
                 }
+                if (cluster.isLinked()) {
+                    Files.writeString(
+                            settings.directory().resolve("nats-server.log"),
+                            cluster.linked().server().log());
+                }
             }
             return runCheckers(findings.isEmpty() ? readStores(cluster) : List.of());
         } finally {
@@ -103,14 +109,9 @@ final class Round {
         do {
             sample(cluster, history);
             RoundFailure.injectFault(
-                    nemesis.name(),
-                    () -> nemesis.inject(
-                            cluster,
-                            random,
-                            what -> history.append(
-                                    history.event(Phase.INFO, Action.FAULT, 0).withNote(what))));
+                    nemesis.name(), () -> nemesis.inject(cluster, random, what -> note(history, what)));
             cluster.awaitReady(settings.readyMax());
-            history.append(history.event(Phase.INFO, Action.FAULT, 0).withNote(Pauses.HEALED));
+            note(history, FaultLog.HEALED);
             pass(BETWEEN_FAULTS);
         } while (System.nanoTime() - end < 0);
         sample(cluster, history);
@@ -123,7 +124,8 @@ final class Round {
             clients.add(ClientProcess.start(new ClientPlan(
                     i,
                     cluster.clusterId(),
-                    cluster.urlsFrom(preferred),
+                    cluster.isLinked() ? List.of(cluster.linked().server().url()) : cluster.urlsFrom(preferred),
+                    cluster.isLinked(),
                     settings.directory().resolve("client-" + i + History.SUFFIX),
                     random.nextLong(),
                     settings.perSecond() / ClientPlan.PROCESSES,
@@ -251,13 +253,25 @@ final class Round {
                 .forEach(node -> history.append(NodeSample.take(history.event(Phase.INFO, Action.SAMPLE, 0), node)));
     }
 
+    /** The full collection pauses each node. For clients behind a link that is an outage, if it lasts long enough. */
     private static void weighHeaps(ProcessCluster cluster, HistoryWriter history) {
+        if (cluster.isLinked()) {
+            note(history, "full garbage collections");
+        }
         for (NodeProcess node : cluster.nodes()) {
             NodeSample.heapBytes(node)
                     .ifPresent(bytes -> history.append(history.event(Phase.INFO, Action.HEAP, 0)
                             .on("", node.id())
                             .stored(Event.NONE, bytes, false)));
         }
+        if (cluster.isLinked()) {
+            var unused = cluster.awaitServingNode();
+            note(history, FaultLog.LINKS_SERVED);
+        }
+    }
+
+    private static void note(HistoryWriter history, String fault) {
+        history.append(history.event(Phase.INFO, Action.FAULT, 0).withNote(fault));
     }
 
     /** Lets the clients run for a while; there is no event to wait for. */

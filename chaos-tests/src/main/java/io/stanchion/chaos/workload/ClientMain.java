@@ -45,6 +45,9 @@ public final class ClientMain {
     private @Nullable ChaosSubscriber transientSubscriber;
     private int generation;
 
+    /** Behind a link, changes the transient subscriber. The publishing thread uses the two fields above only while this is not alive. */
+    private volatile Thread subscriberChange = new Thread(() -> {});
+
     private ClientMain(ClientPlan plan, HistoryWriter history, HistoryWriter misbehavingHistory) {
         this.plan = plan;
         this.history = history;
@@ -94,6 +97,7 @@ public final class ClientMain {
             Await.tryUntil(
                     SETTLE_LIMIT,
                     () -> !churn.isAlive()
+                            && !subscriberChange.isAlive()
                             && publishers.stream().allMatch(ChaosPublisher::isSettled)
                             && (misbehavingClient == null || misbehavingClient.isSettled()));
             System.out.println("stopped");
@@ -149,11 +153,35 @@ public final class ClientMain {
         ChaosClient current = Objects.requireNonNull(client);
         publishers.get(Math.min(round % CYCLE, publishers.size() - 1)).publish(current.streaming());
         if (round % TRANSIENT_LIFETIME == TRANSIENT_LIFETIME - 1) {
-            nextTransientSubscriber(current, round / TRANSIENT_LIFETIME);
+            if (plan.isBehindLink()) {
+                changeSubscriberInBackground(current, round / TRANSIENT_LIFETIME);
+            } else {
+                nextTransientSubscriber(current, round / TRANSIENT_LIFETIME);
+            }
         }
     }
 
+    /** A lost request blocks its thread until the timeout. Publishing must continue, or no load would meet the end of an outage. */
+    private void changeSubscriberInBackground(ChaosClient current, int round) {
+        if (subscriberChange.isAlive()) {
+            return;
+        }
+        subscriberChange = new Thread(
+                () -> {
+                    try {
+                        nextTransientSubscriber(current, round);
+                    } catch (InterruptedException e) { // only the library interrupts, after a timeout
+                        transientSubscriber = null;
+                        generation++;
+                    }
+                },
+                "transient-subscriber");
+        subscriberChange.setDaemon(true);
+        subscriberChange.start();
+    }
+
     private void reopen() throws InterruptedException {
+        subscriberChange.join();
         ChaosClient old = client;
         if (old != null) {
             old.abandon();

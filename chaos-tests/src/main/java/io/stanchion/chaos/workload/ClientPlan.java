@@ -11,6 +11,7 @@ import java.util.Random;
  *
  * @param number of the process among those of a run; determines its behaviour
  * @param urls servers in order of preference
+ * @param isBehindLink whether that server is linked to the cluster, so that requests get lost while the connection stays open
  * @param perSecond publishes of the process in a second, all writers together
  * @param timeoutSeconds how long a publish waits for its acknowledgement, and a request for its answer
  */
@@ -18,6 +19,7 @@ public record ClientPlan(
         int number,
         String clusterId,
         List<String> urls,
+        boolean isBehindLink,
         Path historyFile,
         long seed,
         int perSecond,
@@ -50,6 +52,7 @@ public record ClientPlan(
                 Integer.toString(number),
                 clusterId,
                 String.join(",", urls),
+                Boolean.toString(isBehindLink),
                 historyFile.toString(),
                 Long.toString(seed),
                 Integer.toString(perSecond),
@@ -61,10 +64,11 @@ public record ClientPlan(
                 Integer.parseInt(args[0]),
                 args[1],
                 List.of(args[2].split(",", -1)),
-                Path.of(args[3]),
-                Long.parseLong(args[4]),
-                Integer.parseInt(args[5]),
-                Integer.parseInt(args[6]));
+                Boolean.parseBoolean(args[3]),
+                Path.of(args[4]),
+                Long.parseLong(args[5]),
+                Integer.parseInt(args[6]),
+                Integer.parseInt(args[7]));
     }
 
     /**

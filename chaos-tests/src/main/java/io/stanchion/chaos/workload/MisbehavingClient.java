@@ -54,6 +54,8 @@ final class MisbehavingClient {
     private final String name;
     private final String clusterId;
     private final List<String> urls;
+    private final int readMillis;
+    private final long answerNanosMax;
     private final int writer;
     private final String channel;
     private final HistoryWriter history;
@@ -63,7 +65,7 @@ final class MisbehavingClient {
     private long counter;
     private int tries;
     private int incarnation;
-    private @Nullable Session session;
+    private volatile @Nullable Session session;
 
     /** The subjects that the server has assigned to a session. */
     private record Session(int incarnation, String publishPrefix, String subscribeSubject, String ackInbox) {}
@@ -73,6 +75,8 @@ final class MisbehavingClient {
         this.name = name;
         this.clusterId = plan.clusterId();
         this.urls = plan.urls();
+        this.readMillis = plan.isBehindLink() ? (int) plan.timeout().toMillis() : READ_MILLIS;
+        this.answerNanosMax = plan.isBehindLink() ? plan.timeout().toNanos() : ANSWER_NANOS_MAX;
         this.writer = writer;
         this.channel = channel;
         this.history = history;
@@ -89,7 +93,7 @@ final class MisbehavingClient {
                 reading.start();
                 while (reading.isAlive() && !Thread.currentThread().isInterrupted()) {
                     polite.set(stopped.get());
-                    timeOutPending(System.nanoTime() - ANSWER_NANOS_MAX, "no answer");
+                    timeOutPending(System.nanoTime() - answerNanosMax, "no answer");
                     if (stopped.get()) {
                         pause(20);
                     } else {
@@ -107,12 +111,12 @@ final class MisbehavingClient {
     }
 
     boolean isSettled() {
-        return unanswered.isEmpty();
+        return unanswered.isEmpty() && session != null;
     }
 
     private RawConnection connect() throws IOException {
         URI url = URI.create(urls.get(tries++ % urls.size()));
-        return new RawConnection(url.getHost(), url.getPort(), READ_MILLIS);
+        return new RawConnection(url.getHost(), url.getPort(), readMillis);
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.workload.SubscriberPlan;
 import io.stanchion.proto.StanErrors;
@@ -228,6 +229,28 @@ class ClientCheckersTest {
 
         checkerInputFixture.guarantee = Guarantee.SILENT;
         assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(1);
+    }
+
+    @Test
+    void shouldForgiveATimeoutBehindALinkOnlyIfTheRequestWasSentDuringAnOutage() {
+        List<Event> events = checkerInputFixture.events;
+        events.add(
+                CheckerInputFixture.event(12, Phase.INFO, Action.FAULT, 0, "").withNote("cut the link of a"));
+        events.add(CheckerInputFixture.publish(13, Phase.INVOKE, 11));
+        events.add(
+                CheckerInputFixture.event(14, Phase.INFO, Action.FAULT, 0, "").withNote(FaultLog.LINKS_SERVED));
+        events.add(
+                CheckerInputFixture.event(15, Phase.INFO, Action.FAULT, 0, "").withNote(FaultLog.HEALED));
+        events.add(CheckerInputFixture.publish(17, Phase.INFO, 11).withNote("timeout"));
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(1);
+
+        checkerInputFixture.guarantee = Guarantee.BEHIND_LINK;
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).isEmpty();
+
+        events.add(CheckerInputFixture.event(13.5, Phase.INFO, Action.SESSION_LOST, 0, "client"));
+        events.add(CheckerInputFixture.publish(16, Phase.INVOKE, 12));
+        events.add(CheckerInputFixture.publish(21, Phase.INFO, 12).withNote("timeout"));
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(2);
     }
 
     @Test

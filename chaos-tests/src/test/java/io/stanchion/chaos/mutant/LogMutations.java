@@ -111,6 +111,17 @@ final class LogMutations {
         }
     }
 
+    /** The requests of a link are applied although their node no longer serves that link. */
+    static final class AdmitAnyEpoch {
+        private AdmitAnyEpoch() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // what is assigned to it is what the method returns
+        static void exit(@Advice.Return(readOnly = false) boolean admits) {
+            admits = true;
+        }
+    }
+
     /** A node with rolled-back data ignores the watermarks that its peers remember. */
     static final class ForgetPromises {
         private ForgetPromises() {}

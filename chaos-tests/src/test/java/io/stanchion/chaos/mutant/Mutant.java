@@ -80,6 +80,14 @@ enum Mutant {
             1,
             600,
             "duplicate-messages|node"),
+    LINK_FENCE_IGNORED(
+            "io.stanchion.raftsm.model.producer.LinkAssignments",
+            "admits",
+            LogMutations.AdmitAnyEpoch.class,
+            "link-spoke-node",
+            1,
+            300,
+            "duplicate-messages"),
     POSITION_BEFORE_DATA(
             "io.stanchion.raftsm.store.StoreWriter",
             "writeNow",

@@ -6,6 +6,7 @@ import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.model.FaultLog;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -20,11 +21,11 @@ class PausesTest {
                 ack(2.0),
                 fault(2.5, "started a"),
                 ack(2.6),
-                fault(3.0, Pauses.HEALED),
+                fault(3.0, FaultLog.HEALED),
                 ack(3.1),
                 ack(8.0), // nobody's fault
                 fault(8.1, "SIGKILL b"),
-                fault(9.0, Pauses.HEALED),
+                fault(9.0, FaultLog.HEALED),
                 ack(9.6)));
 
         assertThat(Pauses.of(history)).containsExactly(800L, 1500L);
@@ -32,7 +33,7 @@ class PausesTest {
 
     @Test
     void shouldCountAWaitThatNeverEnds() {
-        History history = History.of(List.of(ack(1.0), fault(2.0, "SIGKILL a"), fault(7.0, Pauses.HEALED)));
+        History history = History.of(List.of(ack(1.0), fault(2.0, "SIGKILL a"), fault(7.0, FaultLog.HEALED)));
 
         assertThat(Pauses.of(history)).containsExactly(5000L);
     }

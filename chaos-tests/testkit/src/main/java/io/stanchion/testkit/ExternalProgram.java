@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.opentest4j.TestAbortedException;
 
 /** Third-party programs that tests run. They are looked up in {@code PATH}; {@code .ci/install} installs all of them. */
@@ -35,18 +37,30 @@ public enum ExternalProgram {
      */
     public ProcessBuilder command(String... arguments) {
         List<String> command = new ArrayList<>(List.of(arguments));
-        command.add(0, locate(System.getenv().getOrDefault("PATH", "")).toString());
+        command.add(0, locate(searchPath()).toString());
         return new ProcessBuilder(command);
     }
 
+    public boolean isInstalled() {
+        return find(searchPath()).isPresent();
+    }
+
+    private static String searchPath() {
+        return System.getenv().getOrDefault("PATH", "");
+    }
+
+    /** Loads JUnit only if the program is missing: the chaos runs do not ship it. */
     Path locate(String searchPath) {
+        return find(searchPath)
+                .orElseGet(() -> Assumptions.abort(String.join(" or ", names) + " is not in PATH; see .ci/install"));
+    }
+
+    private Optional<Path> find(String searchPath) {
         return names.stream()
                 .flatMap(name ->
                         Stream.of(searchPath.split(File.pathSeparator)).map(directory -> Path.of(directory, name)))
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file) && !isOurLauncher(file))
-                .findFirst()
-                .orElseThrow(() ->
-                        new TestAbortedException(String.join(" or ", names) + " is not in PATH; see .ci/install"));
+                .findFirst();
     }
 
     /** An installation of Stanchion also has an executable named nats-streaming-server. */

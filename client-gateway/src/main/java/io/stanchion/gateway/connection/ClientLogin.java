@@ -14,15 +14,14 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.ClientNetwork;
 import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;
+import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.Credentials;
 import io.stanchion.gateway.wire.NatsWriter;
-import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -42,8 +41,6 @@ import org.slf4j.LoggerFactory;
 final class ClientLogin {
     private static final Logger log = LoggerFactory.getLogger(ClientLogin.class);
     private static final long REFUSAL_MILLIS = 500;
-    private static final int NONCE_BYTES = 11;
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Maximum number of violations that are logged per connection, so that a client cannot fill the disk. */
     private static final int VIOLATIONS_LOGGED_MAX = 100;
@@ -107,7 +104,7 @@ final class ClientLogin {
         this.upgradeCredentials = upgradeCredentials;
         this.loopContext = loopContext;
         this.token = new JwtLogin(connection, name, gateway, port, loopContext);
-        this.nonce = port.authenticator().needsNonce() ? newNonce() : "";
+        this.nonce = port.authenticator().needsNonce() ? Nkey.newNonce() : "";
         become(port.authenticator().beforeConnect());
     }
 
@@ -131,12 +128,6 @@ final class ClientLogin {
 
     private ClientMemory.Owner ownerOf(User present) {
         return ClientMemory.Owner.of(present.account(), present.name(), name.id());
-    }
-
-    private static String newNonce() {
-        byte[] bytes = new byte[NONCE_BYTES];
-        RANDOM.nextBytes(bytes);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
     /** The nonce for the client to sign; empty if no user has a key. */

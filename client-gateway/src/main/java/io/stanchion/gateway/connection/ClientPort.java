@@ -11,7 +11,10 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,7 @@ public final class ClientPort {
     private final AtomicReference<ServerInfo> info;
     private volatile Authenticator authenticator = Authenticator.OPEN;
     private final AtomicReference<@Nullable ServerTls> tls = new AtomicReference<>();
+    private final List<Consumer<Predicate<String>>> loginListeners = new CopyOnWriteArrayList<>();
     private volatile boolean allowsCompression;
     private volatile long pingIntervalMillis;
 
@@ -65,12 +69,22 @@ public final class ClientPort {
                 tokens.listen(this::renew); // first, so that no change is missed between the two calls
             }
             clients().forEach(client -> client.updater().onAuthenticatorChanged());
+            loginListeners.forEach(listener -> listener.accept(account -> true));
         }
     }
 
     /** Rechecks the logins of an account whose permissions may have changed. */
     private void renew(String account) {
         clients().forEach(client -> client.updater().onAccountChanged(account));
+        loginListeners.forEach(listener -> listener.accept(account::equals));
+    }
+
+    /**
+     * For other connections that log in with this port's authenticator. The listener is told the accounts whose logins must be rechecked. It
+     * is called on any thread, and must not block.
+     */
+    public void listenToLogins(Consumer<Predicate<String>> listener) {
+        loginListeners.add(listener);
     }
 
     public Authenticator authenticator() {

@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
@@ -153,7 +154,7 @@ final class ClientSubscription implements Subscriber {
         if (closed || table.isUnwantedEcho(message) || !isVisible(message) || !tryClaim()) {
             return false;
         }
-        writer.loopContext().deliver(this, message);
+        writer.loopContext().deliver(this, JetStreamDelivery.forClient(message));
         return true;
     }
 

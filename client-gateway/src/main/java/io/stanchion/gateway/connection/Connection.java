@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.access.ClientAuthorizer;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.connection.socket.LingeringClose;
 import io.stanchion.gateway.connection.status.ClientDescription;
 import io.stanchion.gateway.connection.status.CloseReason;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by its event loop. Other threads may call the methods marked "Any thread".
  */
-public final class Connection {
+public final class Connection implements BufferHolder, LargeInput.Source {
     private static final Logger log = LoggerFactory.getLogger(Connection.class);
     private static final long SETTLE_MILLIS = 10;
 
@@ -104,7 +105,7 @@ public final class Connection {
         this.readThrottle = new ReadThrottle(this, socket, loopContext, gateway);
         this.largeInput = new LargeInput(this, gateway, loopContext);
         parser.collectWith(largeInput);
-        this.pings = new PingTimer(
+        this.pings = PingTimer.ofClient(
                 gateway, port, writer, readThrottle, () -> fail("Stale Connection", CloseReason.STALE_CONNECTION));
         this.lingeringClose = new LingeringClose(socket);
         this.login = new ClientLogin(this, name, gateway, port, upgradeRequest.credentials(), loopContext, authorizer);
@@ -148,17 +149,20 @@ public final class Connection {
     }
 
     /** Any thread. */
-    ClientMemory.Owner owner() {
+    @Override
+    public ClientMemory.Owner owner() {
         return login.owner();
     }
 
     /** Any thread: the approximate size of this connection's network buffers. */
-    long heldBytes() {
+    @Override
+    public long heldBytes() {
         return outbound.bufferBytes() + incompleteBytes.get();
     }
 
     /** Any thread: aborts the connection, because the node is short of buffer memory. */
-    void releaseMemory() {
+    @Override
+    public void releaseMemory() {
         long held = heldBytes();
         if (drop(CloseReason.SLOW_CONSUMER_NODE_MEMORY)) {
             log.warn("{} - disconnected, because this node is short of memory: {} bytes were in use", name, held);
@@ -248,7 +252,8 @@ public final class Connection {
     }
 
     /** Stops reading until {@link #resume}, while the login is checked, or the first publish or a large message waits. */
-    void pause() {
+    @Override
+    public void pause() {
         if (!paused) {
             paused = true;
             parser.pause();
@@ -256,12 +261,18 @@ public final class Connection {
         }
     }
 
-    void resume() {
+    @Override
+    public void resume() {
         if (paused) {
             paused = false;
             readThrottle.release();
             continueParsing();
         }
+    }
+
+    @Override
+    public void failAsStale(String logged) {
+        fail(logged, "Stale Connection", CloseReason.STALE_CONNECTION);
     }
 
     /** Executes the input that was kept, beginning with a postponed request. */

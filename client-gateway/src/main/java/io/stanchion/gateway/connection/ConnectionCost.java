@@ -7,12 +7,12 @@ import io.stanchion.gateway.security.User.ConnectionType;
 import java.util.List;
 
 /** Upper bounds for the heap that a connection takes without its subscriptions. {@code ConnectionCostTest} compares them with the measured heap. */
-final class ConnectionCost {
+public final class ConnectionCost {
     /** Includes the longest names that CONNECT can set, and the uncharged bytes of two {@code ChargedMap}s and of {@code RequestedReplies}. */
     static final int PLAIN_BYTES = 7 << 10;
 
     private static final int WEBSOCKET_BYTES = 1 << 10;
-    static final int TLS_BYTES = 17 << 10;
+    public static final int TLS_BYTES = 17 << 10;
 
     /** The state and the window of zlib. They are not on the heap, but nothing else would limit them. */
     static final int INFLATER_BYTES = 40 << 10;
@@ -38,14 +38,19 @@ final class ConnectionCost {
     }
 
     static int beforeLogin(ClientPort port) {
-        return of(port) + LOGIN_BYTES + (port.tls() == null ? 0 : TLS_HANDSHAKE_BYTES);
+        return of(port) + ofLogin(port.tls() != null);
+    }
+
+    /** What a connection or link takes in addition until it has logged in. */
+    public static int ofLogin(boolean hasTls) {
+        return LOGIN_BYTES + (hasTls ? TLS_HANDSHAKE_BYTES : 0);
     }
 
     /**
      * Connections share the permissions of a user in the configuration. With a JWT each connection has its own, and a second copy after a
      * renewal. A template can make them far larger than the JWT.
      */
-    static long ofJwt(int length, Permissions permissions) {
+    public static long ofJwt(int length, Permissions permissions) {
         return (long) BYTES_PER_JWT_CHARACTER * length + 2 * of(permissions);
     }
 

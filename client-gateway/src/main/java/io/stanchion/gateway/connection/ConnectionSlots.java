@@ -32,7 +32,7 @@ public final class ConnectionSlots {
             ? Long.compare(a.first().number, b.first().number)
             : Integer.compare(b.size(), a.size()));
 
-    ConnectionSlots(int max, long unauthenticatedBytesMax) {
+    public ConnectionSlots(int max, long unauthenticatedBytesMax) {
         this.unauthenticatedBytesMax = unauthenticatedBytesMax;
         this.max = max;
     }
@@ -55,7 +55,7 @@ public final class ConnectionSlots {
         }
 
         /** The client has completed CONNECT and can no longer be evicted. Returns false if it has just been evicted. */
-        boolean confirm() {
+        public boolean confirm() {
             synchronized (lock) {
                 return removeUnauthenticated(this);
             }
@@ -94,8 +94,7 @@ public final class ConnectionSlots {
     }
 
     /** @param bytes the memory that the connection uses until its client has completed CONNECT */
-    @Nullable
-    Slot tryAcquire(long network, long bytes, Runnable onLost) {
+    public @Nullable Slot tryAcquire(long network, long bytes, Runnable onLost) {
         List<Slot> evicted = new ArrayList<>();
         Slot slot = null;
         synchronized (lock) {

@@ -6,8 +6,6 @@ import io.stanchion.gateway.connection.status.TrafficCounters;
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
-import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.MatchCache;
 import io.stanchion.gateway.wire.MessageLine;
 import java.util.ArrayDeque;
@@ -21,13 +19,13 @@ import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all connections of one event loop share. Owned by that loop; other threads only add deliveries to its queue.
+ * The state that all connections and links of one event loop share. Owned by that loop; other threads only add deliveries to its queue.
  *
  * <p>Each connection is flushed once at the end of a loop iteration, however many messages were written to it. Deliveries from other
  * threads wait in one queue, in order. Each delivery reserves space in its receiver's outbound buffer, so the limits of the receivers bound
  * the queue.
  */
-final class EventLoopContext {
+public final class EventLoopContext {
     private static final int ROUTES = 4096;
     private static final int QUEUE_CHUNK = 1024;
     /** Maximum number of messages taken from the queue before the loop serves its sockets again. */
@@ -64,11 +62,11 @@ final class EventLoopContext {
         }
     }
 
-    EventLoop loop() {
+    public EventLoop loop() {
         return loop;
     }
 
-    MatchCache matchCache() {
+    public MatchCache matchCache() {
         return matchCache;
     }
 
@@ -88,7 +86,7 @@ final class EventLoopContext {
     }
 
     /** Returns and clears the flag that a receiver was congested since the last call. */
-    boolean takeCongestion() {
+    public boolean takeCongestion() {
         boolean was = congested;
         congested = false;
         return was;
@@ -118,7 +116,7 @@ final class EventLoopContext {
     }
 
     /** Writes the deliveries that are in the queue now. They come first, because their publisher may have caused what is written next. */
-    void drainBefore() {
+    public void drainBefore() {
         if (!handedOver.isEmpty()) {
             drain(handedOver.size());
         }
@@ -146,7 +144,7 @@ final class EventLoopContext {
     }
 
     /** Any thread. Returns false, and drops the task, if the event loop has shut down. */
-    boolean tryExecute(Runnable task) {
+    public boolean tryExecute(Runnable task) {
         try {
             loop.execute(task);
             return true;
@@ -160,12 +158,7 @@ final class EventLoopContext {
     }
 
     private void enqueue(ClientSubscription subscription, Message message) {
-        Subject reply = message.reply();
-        int subjectBytes = message.subject().length() + (reply == null ? 0 : reply.length());
-        int contentBytes = ChunkedBuffer.isChunked(message.content())
-                ? 0
-                : message.content().readableBytes();
-        int budgetBytes = subjectBytes + contentBytes + OutboundBuffer.OVERHEAD_BYTES;
+        int budgetBytes = QueuedDelivery.budgetBytes(message);
         if (!subscription.outbound().tryReserve(budgetBytes)) {
             return; // the receiver is too slow and is being closed
         }
@@ -173,7 +166,8 @@ final class EventLoopContext {
         enqueue(new QueuedDelivery.OfMessage(subscription, message, budgetBytes));
     }
 
-    private void enqueue(QueuedDelivery delivery) {
+    /** Any thread. The delivery must have reserved its space. */
+    public void enqueue(QueuedDelivery delivery) {
         handedOver.add(delivery);
         if (!drainScheduled.get() && drainScheduled.compareAndSet(false, true) && !tryExecute(this::drainInIteration)) {
             drainScheduled.set(false);
@@ -204,7 +198,7 @@ final class EventLoopContext {
         if (delivery == null) {
             return 0;
         }
-        delivery.subscription().outbound().returnReserved(delivery.budgetBytes());
+        delivery.outbound().returnReserved(delivery.budgetBytes());
         return delivery.write();
     }
 

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.order.DrainingPublishers;
 import io.stanchion.gateway.connection.order.ReconnectCoordinator;
+import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -51,8 +52,8 @@ public final class GatewayState {
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
 
-    /** The connections whose socket is open. A closed connection may still be flushing its output. */
-    private final Set<Connection> sockets = ConcurrentHashMap.newKeySet();
+    /** The connections and links whose socket is open. A closed connection may still be flushing its output. */
+    private final Set<BufferHolder> sockets = ConcurrentHashMap.newKeySet();
 
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
     private volatile ClientMemory allowance = ClientMemory.forRequestsDuringSaturation();
@@ -112,6 +113,11 @@ public final class GatewayState {
         reconnectCoordinator = changed;
     }
 
+    /** See {@link ReconnectCoordinator#nowNanos}. */
+    public long clusterNanos() {
+        return reconnectCoordinator.nowNanos();
+    }
+
     ReconnectCoordinator reconnectCoordinator() {
         return reconnectCoordinator;
     }
@@ -138,7 +144,12 @@ public final class GatewayState {
         MemoryGuard.ofQueuedDeliveries(sockets, loopContexts.values()).run();
     }
 
-    Collection<Connection> sockets() {
+    /** Puts a socket under the {@link MemoryGuard}, until {@link #onSocketClosed}. */
+    public void onSocketOpened(BufferHolder socket) {
+        sockets.add(socket);
+    }
+
+    Collection<BufferHolder> sockets() {
         return sockets;
     }
 
@@ -147,7 +158,7 @@ public final class GatewayState {
         return slots;
     }
 
-    ClientMemory clientMemory() {
+    public ClientMemory clientMemory() {
         return clientMemory;
     }
 
@@ -165,11 +176,11 @@ public final class GatewayState {
         return clientErrors;
     }
 
-    FailedLoginLog failedLogins() {
+    public FailedLoginLog failedLogins() {
         return failedLogins;
     }
 
-    AuthExecutor authExecutor() {
+    public AuthExecutor authExecutor() {
         return authExecutor;
     }
 
@@ -212,11 +223,11 @@ public final class GatewayState {
         return bounds.tracedBytesMax;
     }
 
-    long nanoTime() {
+    public long nanoTime() {
         return nanoTime.getAsLong();
     }
 
-    boolean isSaturated() {
+    public boolean isSaturated() {
         return saturated.getAsBoolean();
     }
 
@@ -229,12 +240,12 @@ public final class GatewayState {
         return interestComplete.getAsBoolean();
     }
 
-    long newId() {
+    public long newId() {
         return lastId.incrementAndGet();
     }
 
     /** Called on the event loop itself. */
-    EventLoopContext loopContextOf(EventLoop loop) {
+    public EventLoopContext loopContextOf(EventLoop loop) {
         return loopContexts.computeIfAbsent(loop, l -> new EventLoopContext(l, this));
     }
 
@@ -244,7 +255,7 @@ public final class GatewayState {
      * @param acquired the slot that the client already has; null if it has none
      */
     ConnectionSlots.@Nullable Slot tryRegister(Connection connection, ConnectionSlots.@Nullable Slot acquired) {
-        sockets.add(connection);
+        onSocketOpened(connection);
         ConnectionSlots.Slot slot = acquired == null
                 ? slots.tryAcquire(connection.network(), connection.port(), connection::evict)
                 : acquired.withEvictionHandler(connection::evict);
@@ -254,8 +265,8 @@ public final class GatewayState {
         return slot;
     }
 
-    void onSocketClosed(Connection connection) {
-        sockets.remove(connection);
+    public void onSocketClosed(BufferHolder socket) {
+        sockets.remove(socket);
     }
 
     void onClosed(Connection connection, ConnectionStatus status) {

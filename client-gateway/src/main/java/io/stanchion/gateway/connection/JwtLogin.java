@@ -8,7 +8,6 @@ import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 final class JwtLogin {
     private static final Logger log = LoggerFactory.getLogger(JwtLogin.class);
-    private static final Duration RENEWAL_MAX = Duration.ofDays(1);
 
     private final Connection connection;
     private final ConnectionName name;
@@ -141,22 +139,15 @@ final class JwtLogin {
 
     private void dismiss(User before, JwtException reason) {
         log.info("{} - JWT User {} is disconnected: {}", name, before.name(), reason.getMessage());
-        switch (reason.failure()) {
-            case REVOKED -> connection.fail("User Authentication Revoked", CloseReason.CREDENTIALS_REVOKED);
-            case USER_EXPIRED -> connection.fail("User Authentication Expired", CloseReason.AUTHENTICATION_EXPIRED);
-            case ACCOUNT_EXPIRED ->
-                connection.fail("Account Authentication Expired", CloseReason.AUTHENTICATION_EXPIRED);
-            case REFUSED -> connection.fail("Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
-        }
+        connection.fail(reason.failure().error(), CloseReason.of(reason.failure()));
     }
 
     /** A timer that fires too early does no harm: the login is renewed, and the timer is set again. */
     private void schedule() {
         cancelRenewal();
         JwtPrincipal present = principal;
-        if (present != null && !present.until().equals(Instant.MAX)) {
-            Duration left = Duration.between(Instant.now(), present.until());
-            long millis = left.compareTo(RENEWAL_MAX) < 0 ? Math.max(0, left.toMillis()) + 1 : RENEWAL_MAX.toMillis();
+        if (present != null && present.expires()) {
+            long millis = present.millisToRenewal(Instant.now());
             renewal = loopContext
                     .loop()
                     .schedule(connection.updater()::onAuthenticatorChanged, millis, TimeUnit.MILLISECONDS);

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.wire.LargePayloads;
 import java.util.concurrent.Future;
@@ -10,11 +10,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the large messages of one client into {@link ChunkedBuffer}s. The connection is paused until the node has memory for the whole message.
+ * Reads the large messages of one client or link into {@link ChunkedBuffer}s. The connection is paused until the node has memory for the whole message.
  * Others may wait for that memory, so a client that then sends too slowly is disconnected. Owned by the connection's event loop.
  */
-final class LargeInput implements LargePayloads {
-    private final Connection connection;
+public final class LargeInput implements LargePayloads {
+    private final Source connection;
     private final GatewayState gateway;
     private final EventLoopContext loopContext;
 
@@ -41,7 +41,19 @@ final class LargeInput implements LargePayloads {
         int receivedBytes;
     }
 
-    LargeInput(Connection connection, GatewayState gateway, EventLoopContext loopContext) {
+    /** The connection from which the messages come. */
+    public interface Source {
+        ClientMemory.Owner owner();
+
+        /** Stops parsing and reading. Idempotent. */
+        void pause();
+
+        void resume();
+
+        void failAsStale(String logged);
+    }
+
+    public LargeInput(Source connection, GatewayState gateway, EventLoopContext loopContext) {
         this.connection = connection;
         this.gateway = gateway;
         this.loopContext = loopContext;
@@ -110,10 +122,8 @@ final class LargeInput implements LargePayloads {
         if (earnedMillis > 0) {
             checkProgress(watched, watched.receivedBytes, earnedMillis);
         } else {
-            connection.fail(
-                    "a large message arrives too slowly; after write_deadline, a client must send 1 MB per second",
-                    "Stale Connection",
-                    CloseReason.STALE_CONNECTION);
+            connection.failAsStale(
+                    "a large message arrives too slowly; after write_deadline, a client must send 1 MB per second");
         }
     }
 
@@ -121,7 +131,7 @@ final class LargeInput implements LargePayloads {
      * Pauses the connection until all receivers have the message that was just completed. Between nodes, other messages pass a large one, and
      * those of the same publisher must not.
      */
-    void pauseUntilDelivered() {
+    public void pauseUntilDelivered() {
         isPausedForRelease = true;
         connection.pause();
     }
@@ -144,7 +154,7 @@ final class LargeInput implements LargePayloads {
     }
 
     /** Drops an incomplete message. */
-    void close() {
+    public void close() {
         Arrival incomplete = arrival;
         if (incomplete == null) {
             return;

@@ -2,13 +2,14 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
+import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.core.memory.LargestHolders;
 import io.stanchion.gateway.core.memory.LargestHolders.Held;
 import java.util.Collection;
 import java.util.function.LongSupplier;
 
 /**
- * Disconnects clients when half of the memory for network buffers is in use: slow consumers, and clients that have sent only part of a large
+ * Disconnects clients and links when half of the memory for network buffers is in use: slow consumers, and clients that have sent only part of a large
  * message or wait with one. Each such client stays within its own limits, but a few together could exhaust the memory. This node could then
  * not communicate with the other nodes either. The user that holds the most loses connections first, see {@link LargestHolders}.
  *
@@ -21,18 +22,18 @@ final class MemoryGuard implements Runnable {
     /** A sixteenth, because a buffer can be several times as large as the bytes that wait in it. */
     private static final int SMALL_SHARE = 16;
 
-    private final Collection<Connection> connections;
+    private final Collection<? extends BufferHolder> connections;
     private final LongSupplier usedBytes;
     private final long maxBytes;
 
     /** @param connections all connections with an open socket, including those that are closing */
-    MemoryGuard(Collection<Connection> connections, LongSupplier usedBytes, long maxBytes) {
+    MemoryGuard(Collection<? extends BufferHolder> connections, LongSupplier usedBytes, long maxBytes) {
         this.connections = connections;
         this.usedBytes = usedBytes;
         this.maxBytes = maxBytes;
     }
 
-    static MemoryGuard ofNetworkBuffers(Collection<Connection> connections) {
+    static MemoryGuard ofNetworkBuffers(Collection<? extends BufferHolder> connections) {
         return new MemoryGuard(
                 connections, PooledByteBufAllocator.DEFAULT::pinnedDirectMemory, PlatformDependent.maxDirectMemory());
     }
@@ -42,7 +43,7 @@ final class MemoryGuard implements Runnable {
      * size. So clients are disconnected when these deliveries take a thirty-second of the heap.
      */
     static MemoryGuard ofQueuedDeliveries(
-            Collection<Connection> connections, Collection<EventLoopContext> loopContexts) {
+            Collection<? extends BufferHolder> connections, Collection<EventLoopContext> loopContexts) {
         return new MemoryGuard(
                 connections,
                 () -> loopContexts.stream()
@@ -62,14 +63,14 @@ final class MemoryGuard implements Runnable {
         if (used <= maxBytes / 2) {
             return;
         }
-        LargestHolders<Connection> holders = new LargestHolders<>(connections.stream()
-                .map(connection -> new Held<>(connection.owner(), connection, connection.heldBytes()))
+        LargestHolders<BufferHolder> holders = new LargestHolders<>(connections.stream()
+                .map(connection -> new Held<BufferHolder>(connection.owner(), connection, connection.heldBytes()))
                 .filter(held -> held.bytes() > 0)
                 .toList());
         long excess = (long) ((used - maxBytes / 4) * Math.min(1, (double) holders.bytes() / used));
         while (excess > 0 && holders.bytes() > 0) {
             boolean sparesSmall = holders.bytes() <= maxBytes / SMALL_SHARE;
-            Held<Connection> next = holders.removeLargest();
+            Held<BufferHolder> next = holders.removeLargest();
             if (sparesSmall && next.bytes() < LARGE_MIN_BYTES) {
                 return;
             }

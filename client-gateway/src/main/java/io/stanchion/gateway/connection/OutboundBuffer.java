@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The queue of bytes that wait to be written to one client, and the limits on it. Owned by the connection's event loop; other threads
+ * The queue of bytes that wait to be written to one client or link, and the limits on it. Owned by the connection's event loop; other threads
  * reserve space.
  *
  * <p>Protocol lines and short payloads are copied into chunks; long payloads are queued without a copy. Netty gets one batch at a time. So
@@ -26,11 +26,11 @@ import org.slf4j.LoggerFactory;
  * <p>A large message has reserved its memory, so only its overhead counts against the limit of pending bytes. Others may wait for that memory, so the
  * client must read the message within {@link ConnectionLimits#transferMillis}.
  */
-final class OutboundBuffer {
+public final class OutboundBuffer {
     private static final Logger log = LoggerFactory.getLogger(OutboundBuffer.class);
 
     /** An upper estimate of the bytes that a message needs besides its subjects and its content. */
-    static final int OVERHEAD_BYTES = 64;
+    public static final int OVERHEAD_BYTES = 64;
 
     private static final int CHUNK_MIN_BYTES = 512;
     private static final int CHUNK_MAX_BYTES = 64 << 10;
@@ -83,7 +83,8 @@ final class OutboundBuffer {
     private @Nullable Runnable onDrained;
 
     /** @param drop aborts the connection of a slow consumer; may be called on any thread, and more than once */
-    OutboundBuffer(Channel socket, EventLoopContext loopContext, ConnectionLimits limits, Consumer<CloseReason> drop) {
+    public OutboundBuffer(
+            Channel socket, EventLoopContext loopContext, ConnectionLimits limits, Consumer<CloseReason> drop) {
         this.socket = socket;
         this.loopContext = loopContext;
         this.drop = drop;
@@ -93,12 +94,12 @@ final class OutboundBuffer {
     }
 
     /** Any thread. */
-    long pendingBytes() {
+    public long pendingBytes() {
         return bufferBytes() + largeBytes.getOpaque();
     }
 
     /** Any thread: the pending bytes without those of large messages, which are not in network buffers. */
-    long bufferBytes() {
+    public long bufferBytes() {
         return pendingBytes.getOpaque() + reservedBytes.get();
     }
 
@@ -107,12 +108,12 @@ final class OutboundBuffer {
     }
 
     /** Any thread: whether a publisher that can wait may send more. */
-    boolean isWritable() {
+    public boolean isWritable() {
         return pendingBytes() < pendingMaxBytes / WRITABLE_SHARE;
     }
 
     /** Any thread: reserves space for a delivery that is appended later. Returns false, and aborts the connection, for a slow consumer. */
-    boolean tryReserve(int bytes) {
+    public boolean tryReserve(int bytes) {
         long after = reservedBytes.addAndGet(bytes) + pendingBytes.getOpaque();
         if (after > pendingMaxBytes) {
             reservedBytes.addAndGet(-bytes);
@@ -123,22 +124,49 @@ final class OutboundBuffer {
         return true;
     }
 
+    /** Any thread: whether deliveries for this buffer wait in the queue of the event loop. */
+    public boolean hasReserved() {
+        return reservedBytes.get() > 0;
+    }
+
     void returnReserved(int bytes) {
         reservedBytes.addAndGet(-bytes);
     }
 
-    void append(byte[] bytes) {
-        if (checkPendingLimit(bytes.length)) {
-            writableChunk(bytes.length).writeBytes(bytes);
-            afterAppend(bytes.length);
+    public void append(byte[] bytes) {
+        append(bytes, bytes.length);
+    }
+
+    public void append(byte[] bytes, int length) {
+        if (checkPendingLimit(length)) {
+            writableChunk(length).writeBytes(bytes, 0, length);
+            afterAppend(length);
         }
+    }
+
+    /** Appends an encoded protocol line, the last {@code contentBytes} of the content, and a line end. */
+    public void append(byte[] line, int lineBytes, ByteBuf content, int contentBytes) {
+        int total = countedBytes(lineBytes, content, contentBytes);
+        if (!checkPendingLimit(total)) {
+            return;
+        }
+        if (contentBytes < SHARED_MIN_BYTES) {
+            writableChunk(total)
+                    .writeBytes(line, 0, lineBytes)
+                    .writeBytes(content, content.writerIndex() - contentBytes, contentBytes)
+                    .writeByte('\r')
+                    .writeByte('\n');
+        } else {
+            writableChunk(lineBytes).writeBytes(line, 0, lineBytes);
+            share(content, contentBytes);
+        }
+        afterAppend(total);
     }
 
     void append(Message message, MessageLine line, boolean withHeaders, byte[] sid) {
         int lineBytes = line.length(withHeaders, sid.length);
         int contentBytes = message.content().readableBytes() - (withHeaders ? 0 : message.headerBytes());
-        boolean isLarge = contentBytes >= SHARED_MIN_BYTES && ChunkedBuffer.isChunked(message.content());
-        int total = lineBytes + (isLarge ? LARGE_OVERHEAD_BYTES : contentBytes) + 2;
+        int total = countedBytes(lineBytes, message.content(), contentBytes);
         if (!checkPendingLimit(total)) {
             return;
         }
@@ -146,16 +174,25 @@ final class OutboundBuffer {
             line.writeWhole(writableChunk(total), message, withHeaders, sid);
         } else {
             line.write(writableChunk(lineBytes), withHeaders, sid);
-            finishChunk();
-            ByteBuf content = message.content();
-            int end = content.writerIndex();
-            chunks.add(content.retainedSlice(end - contentBytes, contentBytes));
-            writableChunk(2).writeByte('\r').writeByte('\n');
-        }
-        if (isLarge) {
-            watchLarge(contentBytes);
+            share(message.content(), contentBytes);
         }
         afterAppend(total);
+    }
+
+    /** What a message counts against the limit of pending bytes. */
+    private static int countedBytes(int lineBytes, ByteBuf content, int contentBytes) {
+        boolean isLarge = contentBytes >= SHARED_MIN_BYTES && ChunkedBuffer.isChunked(content);
+        return lineBytes + (isLarge ? LARGE_OVERHEAD_BYTES : contentBytes) + 2;
+    }
+
+    /** Queues the end of the content without a copy, and a line end. */
+    private void share(ByteBuf content, int contentBytes) {
+        finishChunk();
+        chunks.add(content.retainedSlice(content.writerIndex() - contentBytes, contentBytes));
+        writableChunk(2).writeByte('\r').writeByte('\n');
+        if (ChunkedBuffer.isChunked(content)) {
+            watchLarge(contentBytes);
+        }
     }
 
     /** Earlier messages extend the deadline only up to the limit of pending bytes. With many subscriptions, it would otherwise be hours away. */
@@ -177,14 +214,14 @@ final class OutboundBuffer {
     }
 
     /** Runs the callback once, when everything appended has been written to the socket. */
-    void whenDrained(Runnable callback) {
+    public void whenDrained(Runnable callback) {
         onDrained = callback;
         writeOn();
         reportDrained();
     }
 
     /** Drops what was not handed to the socket. */
-    void dispose() {
+    public void dispose() {
         disposed = true;
         onDrained = null;
         if (tail != null) {

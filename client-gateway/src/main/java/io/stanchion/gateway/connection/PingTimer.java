@@ -1,5 +1,6 @@
 package io.stanchion.gateway.connection;
 
+import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.wire.NatsWriter;
@@ -8,21 +9,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends PING to one client, and closes the connection as stale if the client stops responding. Owned by the connection's event loop.
+ * Sends PING to one client or link, and closes the connection as stale if the other side stops responding. Owned by the connection's event loop.
  *
  * <p>The first PING is sent about two seconds after the first CONNECT, even if the interval is longer, because some clients wait for it. An
  * active client gets a PING once an hour, to measure the round-trip time. Such a client need not respond: programs that only publish often
  * never read.
  */
-final class PingTimer {
+public final class PingTimer {
     private static final long FIRST_PING_MILLIS = 2000;
     private static final long ROUND_TRIP_GOOD_FOR_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final GatewayState gateway;
-    private final ClientPort port;
-    private final ClientWriter writer;
-    private final ReadThrottle readThrottle;
-    private final Runnable onStale;
+    private final EventLoop loop;
+    private final Target target;
     private final long openedNanos;
     private final SingleWriterCounter lastActivity = new SingleWriterCounter();
     private @Nullable Future<?> next;
@@ -34,15 +33,61 @@ final class PingTimer {
     private long pingedNanos;
     private volatile long roundTripNanos;
 
-    /**
-     * @param onStale ends the connection
-     */
-    PingTimer(GatewayState gateway, ClientPort port, ClientWriter writer, ReadThrottle readThrottle, Runnable onStale) {
+    /** The connection that is pinged. */
+    public interface Target {
+        long pingIntervalMillis();
+
+        int pingsOutMax();
+
+        /** While reading is paused, a PONG would not be seen. */
+        boolean isReadingPaused();
+
+        void sendPing();
+
+        /** Ends the connection. */
+        void onStale();
+    }
+
+    private record Client(
+            GatewayState gateway, ClientPort port, ClientWriter writer, ReadThrottle readThrottle, Runnable close)
+            implements Target {
+        @Override
+        public long pingIntervalMillis() {
+            return port.pingIntervalMillis(gateway.limits());
+        }
+
+        @Override
+        public int pingsOutMax() {
+            return gateway.limits().pingsOutMax();
+        }
+
+        @Override
+        public boolean isReadingPaused() {
+            return readThrottle.isPaused();
+        }
+
+        @Override
+        public void sendPing() {
+            writer.write(NatsWriter.ping());
+        }
+
+        @Override
+        public void onStale() {
+            close.run();
+        }
+    }
+
+    /** @param onStale ends the connection */
+    static PingTimer ofClient(
+            GatewayState gateway, ClientPort port, ClientWriter writer, ReadThrottle readThrottle, Runnable onStale) {
+        return new PingTimer(
+                gateway, writer.loopContext().loop(), new Client(gateway, port, writer, readThrottle, onStale));
+    }
+
+    public PingTimer(GatewayState gateway, EventLoop loop, Target target) {
         this.gateway = gateway;
-        this.port = port;
-        this.writer = writer;
-        this.readThrottle = readThrottle;
-        this.onStale = onStale;
+        this.loop = loop;
+        this.target = target;
         this.openedNanos = gateway.nanoTime();
         this.lastActivity.set(openedNanos);
     }
@@ -51,7 +96,7 @@ final class PingTimer {
         schedule(intervalMillis());
     }
 
-    void onConnect() {
+    public void onConnect() {
         if (connected) {
             return; // a client that repeats CONNECT again and again would otherwise get a PING every two seconds
         }
@@ -64,16 +109,16 @@ final class PingTimer {
     }
 
     /** Called for each publish, subscribe and PING of the client. A PONG does not count as activity. */
-    void onActivity() {
+    public void onActivity() {
         lastActivity.set(gateway.nanoTime());
     }
 
     /** Any thread. */
-    long lastActivityNanos() {
+    public long lastActivityNanos() {
         return lastActivity.get();
     }
 
-    void onPong() {
+    public void onPong() {
         if (unanswered > 0) {
             roundTripNanos = gateway.nanoTime() - pingedNanos;
         }
@@ -81,11 +126,11 @@ final class PingTimer {
     }
 
     /** Any thread: the time from the last PING to its PONG. Before the first PONG an estimate, and 0 before CONNECT. */
-    long roundTripNanos() {
+    public long roundTripNanos() {
         return roundTripNanos;
     }
 
-    void stop() {
+    public void stop() {
         if (next != null) {
             next.cancel(false);
             next = null;
@@ -94,7 +139,7 @@ final class PingTimer {
 
     private void schedule(long delayMillis) {
         stop();
-        next = writer.loopContext().loop().schedule(this::onTick, delayMillis, TimeUnit.MILLISECONDS);
+        next = loop.schedule(this::onTick, delayMillis, TimeUnit.MILLISECONDS);
     }
 
     private void onTick() {
@@ -104,10 +149,9 @@ final class PingTimer {
             unanswered = 0;
         }
         boolean roundTripIsOld = !pinged || now - pingedNanos > ROUND_TRIP_GOOD_FOR_NANOS;
-        boolean canAnswer = !readThrottle.isPaused(); // while reading is paused, a PONG would not be seen
-        if (canAnswer && (!active || roundTripIsOld)) {
-            if (unanswered >= gateway.limits().pingsOutMax()) {
-                onStale.run();
+        if (!target.isReadingPaused() && (!active || roundTripIsOld)) {
+            if (unanswered >= target.pingsOutMax()) {
+                target.onStale();
                 return;
             }
             ping(now);
@@ -119,10 +163,10 @@ final class PingTimer {
         unanswered++;
         pinged = true;
         pingedNanos = now;
-        writer.write(NatsWriter.ping());
+        target.sendPing();
     }
 
     private long intervalMillis() {
-        return port.pingIntervalMillis(gateway.limits());
+        return target.pingIntervalMillis();
     }
 }

@@ -1,11 +1,14 @@
 package io.stanchion.gateway.connection;
 
+import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 
-/** A delivery to a connection of another event loop. It has reserved space in the receiver's outbound buffer. */
-interface QueuedDelivery {
-    ClientSubscription subscription();
+/** A delivery to a connection or link of another event loop. It has reserved space in the receiver's outbound buffer. */
+public interface QueuedDelivery {
+    OutboundBuffer outbound();
 
     /** What is reserved. */
     int budgetBytes();
@@ -13,8 +16,23 @@ interface QueuedDelivery {
     /** Writes the delivery, on the event loop of the connection. Returns the number of messages. */
     int write();
 
+    /** What to reserve for a message. The content of a large message has reserved its memory already. */
+    static int budgetBytes(Message message) {
+        Subject reply = message.reply();
+        ByteBuf content = message.content();
+        return message.subject().length()
+                + (reply == null ? 0 : reply.length())
+                + (ChunkedBuffer.isChunked(content) ? 0 : content.readableBytes())
+                + OutboundBuffer.OVERHEAD_BYTES;
+    }
+
     /** Retains the content. */
     record OfMessage(ClientSubscription subscription, Message message, int budgetBytes) implements QueuedDelivery {
+        @Override
+        public OutboundBuffer outbound() {
+            return subscription.outbound();
+        }
+
         @Override
         public int write() {
             subscription.write(message);
@@ -24,6 +42,11 @@ interface QueuedDelivery {
     }
 
     record OfPage(ClientSubscription subscription, MessagePage page, int budgetBytes) implements QueuedDelivery {
+        @Override
+        public OutboundBuffer outbound() {
+            return subscription.outbound();
+        }
+
         @Override
         public int write() {
             subscription.write(page);

@@ -45,6 +45,11 @@ public record Message(
         this(subject, reply, headerBytes, content, term, null);
     }
 
+    /** The same message with other subjects. It shares the content. */
+    public Message withSubjects(Subject otherSubject, @Nullable Subject otherReply) {
+        return new Message(otherSubject, otherReply, headerBytes, content, term, sender, recipient);
+    }
+
     /** A response or heartbeat of the streaming service to a client with this login. */
     public static Message to(Login login, Subject inbox, @Nullable Subject reply, ByteBuf content) {
         return new Message(inbox, reply, 0, content, null, null, recipientOf(login));

@@ -5,10 +5,12 @@ public enum Scope {
     /** Announced to the other nodes; their publishers reach it. */
     CLUSTER,
     /**
-     * Reached only by messages of this node's own clients. The streaming service uses it: every node runs the service for its own clients,
+     * Reached only by messages of this node's own clients and links. The streaming service uses it: every node runs the service for its own clients,
      * so a request that also reached other nodes would be answered twice.
      */
     SERVICE,
-    /** Like {@link #SERVICE}, for all other services of this node, such as imports. Channel permissions grant no access to them. */
-    NODE
+    /** Like {@link #SERVICE}, for other services of this node. Channel permissions grant no access to them. */
+    NODE,
+    /** Like {@link #NODE}, for the services that an account imports. Requests from routes and from other clusters do not reach them. */
+    IMPORT
 }

@@ -2,11 +2,18 @@ package io.stanchion.gateway.core;
 
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What connections and imports need to know about the streaming service of their account. Thread-safe; no call blocks. */
 public interface StreamingGuard {
     /** For an account without streaming on this node. */
     StreamingGuard NONE = new StreamingGuard() {
+        @Override
+        public List<Subject> requests() {
+            return List.of();
+        }
+
         @Override
         public boolean isRequest(Subject subject) {
             return false;
@@ -26,7 +33,15 @@ public interface StreamingGuard {
         public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
             return false;
         }
+
+        @Override
+        public @Nullable Subject exclusiveSubject() {
+            return null;
+        }
     };
+
+    /** The patterns of all subjects for which {@link #isRequest} is true. */
+    List<Subject> requests();
 
     /** Whether clients send requests, publishes or acks to the service at this subject. */
     boolean isRequest(Subject subject);
@@ -39,4 +54,8 @@ public interface StreamingGuard {
 
     /** Whether a user with these permissions may still read the channel of a delivery. If not, this call closes the subscription. */
     boolean allowsDelivery(Permissions permissions, Recipient recipient);
+
+    /** The subject of connect requests, if no other streaming server may answer there; null for a partition. */
+    @Nullable
+    Subject exclusiveSubject();
 }

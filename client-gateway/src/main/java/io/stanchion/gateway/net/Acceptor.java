@@ -8,9 +8,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client port: first reserved, then open, then closed permanently. A port that is closed before it has opened never opens. Thread-safe.
+ * A port for clients or links: first reserved, then open, then closed permanently. A port that is closed before it has opened never opens. Thread-safe.
  */
-final class Acceptor {
+public final class Acceptor {
     private final ReservedPort reserved;
     private final Lock changing = new ReentrantLock();
 
@@ -29,15 +29,15 @@ final class Acceptor {
         Channel on(InetSocketAddress address) throws IOException;
     }
 
-    Acceptor(ReservedPort reserved) {
+    public Acceptor(ReservedPort reserved) {
         this.reserved = reserved;
     }
 
-    String host() {
+    public String host() {
         return reserved.host();
     }
 
-    int port() {
+    public int port() {
         return reserved.port();
     }
 
@@ -62,7 +62,7 @@ final class Acceptor {
     }
 
     /** Returns when no more connections are accepted. */
-    void close() {
+    public void close() {
         changing.lock();
         try {
             state = State.CLOSED;

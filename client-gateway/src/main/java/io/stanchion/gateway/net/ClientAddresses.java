@@ -2,6 +2,7 @@ package io.stanchion.gateway.net;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Where clients reach one or more nodes: {@code host:port}.
@@ -16,6 +17,13 @@ public record ClientAddresses(List<String> nats, List<String> webSocket) {
     public ClientAddresses {
         nats = List.copyOf(nats);
         webSocket = List.copyOf(webSocket);
+    }
+
+    /** These addresses, followed by the others. */
+    public ClientAddresses and(ClientAddresses others) {
+        return new ClientAddresses(
+                Stream.concat(nats.stream(), others.nats.stream()).toList(),
+                Stream.concat(webSocket.stream(), others.webSocket.stream()).toList());
     }
 
     /** The addresses that a server with this configuration would advertise, except for ports that are chosen at the start. */

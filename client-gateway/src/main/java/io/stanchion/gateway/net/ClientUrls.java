@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** The addresses under which clients reach this server: {@code host:port}, IPv6 in brackets. */
-final class ClientUrls {
+public final class ClientUrls {
     private ClientUrls() {}
 
     static List<String> of(GatewayConfig config, int port) throws IOException {
@@ -20,7 +20,7 @@ final class ClientUrls {
     }
 
     /** @param advertised replaces the listen host; empty for none */
-    static List<String> of(String host, String advertised, int port) throws IOException {
+    public static List<String> of(String host, String advertised, int port) throws IOException {
         if (!advertised.isEmpty()) {
             return List.of(url(hostOf(advertised), portOf(advertised, port)));
         }
@@ -51,11 +51,11 @@ final class ClientUrls {
     }
 
     /** The host of {@code host} or {@code host:port}. */
-    static String hostOf(String url) {
+    public static String hostOf(String url) {
         return hasPort(url) ? unbracketed(url.substring(0, url.lastIndexOf(':'))) : unbracketed(url);
     }
 
-    static int portOf(String url, int otherwise) {
+    public static int portOf(String url, int otherwise) {
         return hasPort(url) ? Integer.parseInt(url.substring(url.lastIndexOf(':') + 1)) : otherwise;
     }
 
@@ -70,7 +70,7 @@ final class ClientUrls {
         }
     }
 
-    static String url(String host, int port) {
+    public static String url(String host, int port) {
         return (host.indexOf(':') >= 0 ? "[" + shortened(host) + "]" : host) + ":" + port;
     }
 

@@ -1,19 +1,7 @@
 package io.stanchion.gateway.net;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import io.stanchion.gateway.connection.ClientPort;
 import io.stanchion.gateway.connection.Connection;
 import io.stanchion.gateway.connection.ConnectionDirectory;
@@ -44,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,16 +45,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class NatsServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NatsServer.class);
-    private static final int BACKLOG = 4096;
-    private static final int READ_MIN_BYTES = 512;
-    private static final int READ_INITIAL_BYTES = 2048;
-    private static final int READ_MAX_BYTES = 64 << 10;
-    private static final long FLUSH_ON_CLOSE_MILLIS = 2000;
     private static final long MEMORY_POLL_MILLIS = 100;
 
-    private final Transport transport;
-    private final EventLoopGroup loops;
-    private final ChannelGroup sockets = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final EventLoops loops;
     private final GatewayState state;
     private final ClientEndpoint plain;
 
@@ -77,9 +57,11 @@ public final class NatsServer implements AutoCloseable {
     /** The current settings, with the bound port. */
     private volatile WebSocketConfig webSocket = WebSocketConfig.OFF;
 
-    private NatsServer(
-            Transport transport, EventLoopGroup loops, GatewayState state, ClientEndpoint plain, ClientEndpoint web) {
-        this.transport = transport;
+    // Guarded by this.
+    private ClientAddresses ofNodes = ClientAddresses.NONE;
+    private ClientAddresses ofRoutedServers = ClientAddresses.NONE;
+
+    private NatsServer(EventLoops loops, GatewayState state, ClientEndpoint plain, ClientEndpoint web) {
         this.loops = loops;
         this.state = state;
         this.plain = plain;
@@ -130,11 +112,7 @@ public final class NatsServer implements AutoCloseable {
         ServerTls webTls = load(webSocket.tls(), "websocket.tls");
         ReservedPort reserved = ReservedPort.of(Purpose.CLIENTS, config.host(), Math.max(0, config.port()));
         Acceptor webAcceptor = new Acceptor(webSocket.isOn() ? reserve(webSocket, reserved) : ReservedPort.none());
-        Transport transport = Transport.best();
-        int threads =
-                config.threads() > 0 ? config.threads() : Runtime.getRuntime().availableProcessors();
-        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory("nats-io", true), transport.newIoHandlers());
+        EventLoops loops = new EventLoops(config.threads());
         GatewayState state = new GatewayState(
                 accounts,
                 config.limits(),
@@ -146,7 +124,7 @@ public final class NatsServer implements AutoCloseable {
         ClientEndpoint plain = endpoint(state, config, new Acceptor(reserved));
         ClientEndpoint web = webSocketEndpoint(
                 state, config, webAcceptor, plain.port().info().serverId());
-        NatsServer server = new NatsServer(transport, loops, state, plain, web);
+        NatsServer server = new NatsServer(loops, state, plain, web);
         server.configureAccess(config, tls, webTls);
         var unused = loops.next()
                 .scheduleWithFixedDelay(
@@ -216,7 +194,7 @@ public final class NatsServer implements AutoCloseable {
     /** If another process has bound this port, the plain NATS port is still served. */
     private void openWebSockets() throws IOException {
         try {
-            if (web.boundPort() > 0 && web.acceptor().open(address -> bind(web, this::beginWebSocket, address))) {
+            if (web.boundPort() > 0 && loops.listen(web.acceptor(), this::beginWebSocket)) {
                 String scheme = web.port().tls() == null ? "ws" : "wss";
                 log.info("Listening for websocket clients on {}://{}", scheme, web.url());
             }
@@ -227,7 +205,7 @@ public final class NatsServer implements AutoCloseable {
 
     /** Opens the port for plain NATS connections without logging. Returns whether this call has opened it. */
     boolean listen() throws IOException {
-        return port() > 0 && plain.acceptor().open(address -> bind(plain, this::beginPlain, address));
+        return port() > 0 && loops.listen(plain.acceptor(), this::beginPlain);
     }
 
     /** A gateway without a port, for a node whose clients are connected to an external NATS server. */
@@ -241,9 +219,7 @@ public final class NatsServer implements AutoCloseable {
                 new Acceptor(ReservedPort.none()),
                 plain.port().info().serverId());
         plain.port().secure(load(config.tls(), "tls")); // for monitoring
-        EventLoopGroup none =
-                new MultiThreadIoEventLoopGroup(1, Transport.best().newIoHandlers());
-        return new NatsServer(Transport.best(), none, state, plain, web);
+        return new NatsServer(new EventLoops(1), state, plain, web);
     }
 
     /** The port for clients, open or not; 0 if there is none. */
@@ -345,6 +321,16 @@ public final class NatsServer implements AutoCloseable {
         return plain.port().info().serverId();
     }
 
+    /** For links to other servers, which share the threads of clients. */
+    public EventLoops eventLoops() {
+        return loops;
+    }
+
+    /** For links to other servers, which share the limits and the memory of clients. */
+    public GatewayState state() {
+        return state;
+    }
+
     public GatewayMetrics metrics() {
         return state.metrics();
     }
@@ -368,7 +354,21 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /** Sets the client addresses of the other live nodes, and sends a new INFO to all clients that understand it. */
-    public void advertise(ClientAddresses others) {
+    public synchronized void advertise(ClientAddresses others) {
+        ofNodes = others;
+        advertiseAll();
+    }
+
+    /** Like {@link #advertise}, for the servers to which this node has routes. */
+    public synchronized void advertiseRouted(ClientAddresses servers) {
+        if (!servers.equals(ofRoutedServers)) {
+            ofRoutedServers = servers;
+            advertiseAll();
+        }
+    }
+
+    private void advertiseAll() {
+        ClientAddresses others = ofNodes.and(ofRoutedServers);
         plain.advertise(others.nats());
         web.advertise(others.webSocket());
     }
@@ -420,15 +420,13 @@ public final class NatsServer implements AutoCloseable {
         plain.acceptor().close();
         closeHandshakes();
         state.connections().forEach(connection -> connection.closeFromServer(CloseReason.SERVER_SHUTDOWN));
-        // An event loop that shuts down drops unwritten bytes, so the sockets are closed first.
-        sockets.newCloseFuture().awaitUninterruptibly(FLUSH_ON_CLOSE_MILLIS);
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        loops.shutDown();
         state.disposeLoopContexts();
     }
 
     /** Closes WebSockets whose handshake is not complete. They are not in the list of connections yet. */
     private void closeHandshakes() {
-        var unused = sockets.close(socket -> socket.pipeline().get(Handshake.class) != null);
+        loops.closeSockets(socket -> socket.pipeline().get(Handshake.class) != null);
     }
 
     private void beginPlain(ChannelPipeline pipeline) {
@@ -463,35 +461,5 @@ public final class NatsServer implements AutoCloseable {
                 tlsMillis,
                 state.clientErrors(),
                 upgradeRequest -> new NatsSocketHandler(state, web.port(), upgradeRequest, slot));
-    }
-
-    private Channel bind(ClientEndpoint endpoint, Consumer<ChannelPipeline> begin, InetSocketAddress address)
-            throws BindFailedException {
-        ChannelFuture bound = new ServerBootstrap()
-                .group(loops)
-                .channel(transport.serverSocket())
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                // Otherwise Netty closes the socket as soon as the client's input ends, and drops replies that are not
-                // written yet.
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .childOption(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new AdaptiveRecvByteBufAllocator(READ_MIN_BYTES, READ_INITIAL_BYTES, READ_MAX_BYTES))
-                .childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel socket) {
-                        sockets.add(socket);
-                        begin.accept(socket.pipeline());
-                    }
-                })
-                .bind(address)
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw endpoint.acceptor().failure(bound.cause());
-        }
-        return bound.channel();
     }
 }

@@ -12,11 +12,14 @@ import java.net.Socket;
  * @param port 0 if there is none
  * @param holder a socket that is bound to the port and never connected
  */
-record ReservedPort(Purpose purpose, String host, int port, Socket holder) {
+public record ReservedPort(Purpose purpose, String host, int port, Socket holder) {
     /** The purpose of a port, for error messages. */
-    enum Purpose {
+    public enum Purpose {
         CLIENTS("clients", ""),
-        WEB_SOCKETS("websocket clients", "websocket.");
+        WEB_SOCKETS("websocket clients", "websocket."),
+        LEAF_NODES("leaf nodes", "leafnodes."),
+        SUPER_CLUSTER("gateways", "gateway."),
+        ROUTES("routes", "cluster.");
 
         private final String clients;
         private final String block;
@@ -35,7 +38,7 @@ record ReservedPort(Purpose purpose, String host, int port, Socket holder) {
      * @param port 0 for any free port
      * @throws BindFailedException if the address is in use or not local
      */
-    static ReservedPort of(Purpose purpose, String host, int port) throws IOException {
+    public static ReservedPort of(Purpose purpose, String host, int port) throws IOException {
         Socket holder = new Socket();
         try {
             holder.setReuseAddress(true); // connections of an earlier process may still be in TIME_WAIT

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * handler is needed only if the client's first byte selects the mode: no TLS, or a TLS handshake before INFO. The handler then removes
  * itself from the pipeline.
  */
-final class TlsUpgrade extends ChannelInboundHandlerAdapter {
+public final class TlsUpgrade extends ChannelInboundHandlerAdapter {
     /** The first byte of a TLS connection: the content type of a handshake record. */
     private static final byte HANDSHAKE = 0x16;
 
@@ -32,7 +32,7 @@ final class TlsUpgrade extends ChannelInboundHandlerAdapter {
     }
 
     /** Adds what is needed to the pipeline of a socket that is not active yet. */
-    static void addTo(ChannelPipeline pipeline, ServerTls tls) {
+    public static void addTo(ChannelPipeline pipeline, ServerTls tls) {
         TlsSettings settings = tls.settings();
         if (settings.firstMillis() == TlsSettings.ALWAYS) {
             pipeline.addFirst(handler(tls, false));
@@ -44,7 +44,7 @@ final class TlsUpgrade extends ChannelInboundHandlerAdapter {
     }
 
     /** For a port whose clients start with the TLS handshake, whatever protocol follows. */
-    static void addFirst(ChannelPipeline pipeline, ServerTls tls) {
+    public static void addFirst(ChannelPipeline pipeline, ServerTls tls) {
         pipeline.addFirst(handler(tls, false));
     }
 

@@ -56,14 +56,23 @@ public final class Authenticator {
         this.byName = users.stream().collect(Collectors.toUnmodifiableMap(User::name, Function.identity()));
     }
 
+    private Authenticator(Authenticator original, ConnectionType type) {
+        this.jwtVerifier = original.jwtVerifier;
+        this.users = original.users;
+        this.noAuthUser = original.noAuthUser;
+        this.timeoutMillis = original.timeoutMillis;
+        this.type = type;
+        this.byName = original.byName;
+    }
+
     /** Logins with JWTs. */
     public static Authenticator withJwtVerifier(JwtVerifier tokens, long timeoutMillis) {
         return new Authenticator(List.of(), "", timeoutMillis, ConnectionType.STANDARD, tokens);
     }
 
-    /** A copy for another connection type. */
+    /** A copy for another connection type, which shares the users. */
     public Authenticator forConnectionType(ConnectionType other) {
-        return new Authenticator(users, noAuthUser, timeoutMillis, other, jwtVerifier);
+        return new Authenticator(this, other);
     }
 
     /** Checks the JWTs of clients; null if clients log in as users of the configuration. */

@@ -12,10 +12,21 @@ public final class JwtException extends Exception {
 
     /** Selects the error for a client that is already connected. During the login, all failures produce the same error. */
     public enum Failure {
-        REFUSED,
-        REVOKED,
-        USER_EXPIRED,
-        ACCOUNT_EXPIRED
+        REFUSED("Authorization Violation"),
+        REVOKED("User Authentication Revoked"),
+        USER_EXPIRED("User Authentication Expired"),
+        ACCOUNT_EXPIRED("Account Authentication Expired");
+
+        private final String error;
+
+        Failure(String error) {
+            this.error = error;
+        }
+
+        /** The text of {@code -ERR}. */
+        public String error() {
+            return error;
+        }
     }
 
     public JwtException(String message) {

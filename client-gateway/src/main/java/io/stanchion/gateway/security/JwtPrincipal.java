@@ -1,5 +1,6 @@
 package io.stanchion.gateway.security;
 
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -11,12 +12,24 @@ import java.time.Instant;
  * @param proof opaque state of the {@link JwtVerifier} that created this principal
  */
 public record JwtPrincipal(User user, String identity, Instant until, Limits limits, Object proof) {
+    private static final Duration RENEWAL_MAX = Duration.ofDays(1);
+
     /**
      * Negative values mean no limit.
      *
-     * @param connections for the whole account
+     * @param connections for the whole account; for the login of a leaf node, the number of leaf links
      */
     public record Limits(long connections, long subscriptions, long payloadBytes) {
         public static final Limits NONE = new Limits(-1, -1, -1);
+    }
+
+    public boolean expires() {
+        return !until.equals(Instant.MAX);
+    }
+
+    /** The delay for the timer that rechecks the login. It is at most a day, so the timer may have to be set again. */
+    public long millisToRenewal(Instant now) {
+        Duration left = Duration.between(now, until);
+        return left.compareTo(RENEWAL_MAX) < 0 ? Math.max(0, left.toMillis()) + 1 : RENEWAL_MAX.toMillis();
     }
 }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
+import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Nkey {
     private static final int SIGNATURE_BYTES = 64;
+    private static final int NONCE_BYTES = 11;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** The beginning of each Ed25519 public key in the format that Java reads (RFC 8410). */
     private static final byte[] X509_HEADER = {0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00};
@@ -43,6 +46,13 @@ public final class Nkey {
     private Nkey(String text, PublicKey key) {
         this.text = text;
         this.key = key;
+    }
+
+    /** A nonce for one INFO. */
+    public static String newNonce() {
+        byte[] bytes = new byte[NONCE_BYTES];
+        RANDOM.nextBytes(bytes);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
     /** Null if this is not the public key of a user. */

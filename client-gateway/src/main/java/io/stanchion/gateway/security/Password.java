@@ -59,6 +59,11 @@ public final class Password {
         return OpenBSDBCrypt.generate("2a", password, salt, cost);
     }
 
+    /** Whether only a hash of the password is known, so that it cannot be sent to another server. */
+    public boolean isHash() {
+        return hashed;
+    }
+
     /** Whether {@link #matches} may take a tenth of a second, too long for an event loop. */
     public boolean isSlow(String candidate) {
         return hashed && !isLastCorrect(candidate);

@@ -28,7 +28,7 @@ public record User(
     /** The user of clients that need no login. In a list of users, it admits anonymous clients as well. */
     public static final User ANONYMOUS = new User("", null, null, Permissions.ALL, Set.of());
 
-    /** The connection types that a configuration can name. This server supports the first two. */
+    /** The connection types that a configuration can name. This server supports the first three. */
     public enum ConnectionType {
         STANDARD,
         WEBSOCKET,

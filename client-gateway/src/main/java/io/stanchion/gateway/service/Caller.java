@@ -1,5 +1,6 @@
 package io.stanchion.gateway.service;
 
+import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
@@ -11,10 +12,17 @@ import org.jspecify.annotations.Nullable;
  * The client that waits for the response to a request.
  *
  * @param replyTo null if it wants no response
+ * @param link null unless the client is connected to another NATS server
  */
-public record Caller(Login login, @Nullable Subject replyTo) {
+public record Caller(
+        Login login, @Nullable Subject replyTo, @Nullable LinkSender link) {
     public static Caller of(Message request) {
-        return new Caller(loginOf(request), request.reply());
+        return new Caller(loginOf(request), request.reply(), linkOf(request));
+    }
+
+    /** Returns null unless the request came through a link. */
+    public static @Nullable LinkSender linkOf(Message request) {
+        return request.sender() instanceof LinkSender link ? link : null;
     }
 
     /** Requests through an external NATS server have no sender. */

@@ -32,6 +32,9 @@ public interface Publication {
      */
     int instance();
 
+    /** See {@link io.stanchion.gateway.core.LinkSender#epoch}; 0 for a client of this node. */
+    long linkEpoch();
+
     /**
      * The data of a large message, which is not part of its record; null for an ordinary message. It can be read until the record is written or the
      * message is refused.

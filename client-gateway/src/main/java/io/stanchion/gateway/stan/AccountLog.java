@@ -61,6 +61,7 @@ record AccountLog(String account, ReplicatedLog log) implements ReplicatedLog {
         return switch (command.getCommandCase()) {
             case ACK, START_DELIVERY ->
                 command; // they name a subscription, and ack inboxes are different in each account
+            case TICK -> command;
             case OPEN_SESSION -> {
                 OpenSessionProto open = command.getOpenSession();
                 yield full.setOpenSession(open.toBuilder()

@@ -32,6 +32,7 @@ final class CloseRequests {
 
     private final ChannelOwner owner;
     private final ReplicatedLog log;
+    private final RequestLog requests;
     private final SessionView sessions;
     private final Replies replies;
     private final AckSink acks;
@@ -41,6 +42,7 @@ final class CloseRequests {
             ChannelOwner owner,
             Replies replies,
             ReplicatedLog log,
+            RequestLog requests,
             AckSink acks,
             SessionView sessions,
             RefusalLog refusals) {
@@ -50,6 +52,7 @@ final class CloseRequests {
         this.sessions = sessions;
         this.replies = replies;
         this.log = log;
+        this.requests = requests;
     }
 
     boolean onUnsubscribe(Message message) {
@@ -77,7 +80,7 @@ final class CloseRequests {
                 .setSession(sessions.numberOf(request.getClientId()))
                 .build();
         CommandProto command = caller.newCommand().setCloseSession(close).build();
-        log.append(ReplicatedLog.NO_CHANNEL, command, reply -> {
+        requests.append(caller, ReplicatedLog.NO_CHANNEL, command, reply -> {
             if (!reply.hasRefusal()) {
                 SessionLog.closed(
                         refusals.fullName(request.getClientId()),
@@ -127,7 +130,7 @@ final class CloseRequests {
                 .setSubject(channel)
                 .setInbox(ackInbox)
                 .build();
-        end(request, false, new Caller(login, null), reply -> {
+        end(request, false, new Caller(login, null, null), reply -> {
             if (!reply.hasRefusal()) {
                 refusals.revoked(request.getClientId(), login.user(), channel);
             }
@@ -147,7 +150,7 @@ final class CloseRequests {
                 .setUnsubscribe(unsubscribe)
                 .build();
         CommandProto command = caller.newCommand().setCloseSubscription(close).build();
-        log.append(request.getSubject(), command, reply -> {
+        requests.append(caller, request.getSubject(), command, reply -> {
             if (!reply.hasRefusal()) {
                 SessionLog.ended(refusals.fullName(request.getClientId()), request, reply.getCloseSubscription());
             }

@@ -45,6 +45,7 @@ final class ConnectRequests implements Subscriber {
     private final StanSubjects subjects;
     private final ChannelOwner owner;
     private final ReplicatedLog raftLog;
+    private final RequestLog requests;
     private final Replies replies;
     private final LivenessProbe livenessProbe;
     private final NewSessions newSessions;
@@ -66,6 +67,7 @@ final class ConnectRequests implements Subscriber {
             ChannelOwner owner,
             Replies replies,
             ReplicatedLog raftLog,
+            RequestLog requests,
             LivenessProbe livenessProbe,
             NewSessions newSessions,
             RefusalLog refusals) {
@@ -75,6 +77,7 @@ final class ConnectRequests implements Subscriber {
         this.owner = owner;
         this.replies = replies;
         this.raftLog = raftLog;
+        this.requests = requests;
         this.livenessProbe = livenessProbe;
     }
 
@@ -93,7 +96,8 @@ final class ConnectRequests implements Subscriber {
         } else {
             Client client = Client.of(message, request.getClientId());
             StanAuthorizer.reserve(message, request.getHeartbeatInbox());
-            raftLog.append(
+            requests.append(
+                    caller,
                     ReplicatedLog.NO_CHANNEL,
                     command(request, client, caller, 0),
                     reply -> onFirstReply(request, client, caller, reply));
@@ -115,6 +119,7 @@ final class ConnectRequests implements Subscriber {
             livenessProbe.probe(
                     Subject.of(open.getRegisteredHeartbeatInbox()),
                     new Login(open.getRegisteredUser(), open.getRegisteredRestricted()),
+                    open.getRegisteredBehindLink(),
                     alive -> onChecked(request, client, caller, open.getRegisteredSession(), alive));
         } else {
             answer(request, caller, StanErrors.DUPLICATE_CLIENT);
@@ -145,6 +150,7 @@ final class ConnectRequests implements Subscriber {
                 .setSource(client.source())
                 .setUser(caller.login().user())
                 .setRestricted(caller.login().isRestricted())
+                .setBehindLink(caller.link() != null)
                 .addAllInboxPrefixes(inboxPrefixes(request, caller))
                 .build();
         CommandProto.Builder command = client.mayTakeOver() ? CommandProto.newBuilder() : caller.newCommand();

@@ -12,7 +12,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Checks whether the client of an existing session is alive. While all nodes are connected, a heartbeat inbox without a subscriber proves
  * that it is not. The check is made twice, a moment apart, because the interest from another node may still be in flight. While a node is
- * unreachable, the client gets a heartbeat request and some time to reply, because it may be connected there.
+ * unreachable, the client gets a heartbeat request and some time to reply, because it may be connected there. The same holds
+ * for a client behind a link, because the link may be reconnecting.
  */
 final class LivenessProbe implements AutoCloseable {
     /** Time within which new interest reaches all connected nodes. */
@@ -37,11 +38,11 @@ final class LivenessProbe implements AutoCloseable {
         void onResult(boolean alive);
     }
 
-    void probe(Subject heartbeatInbox, Login owner, ResultHandler resultHandler) {
+    void probe(Subject heartbeatInbox, Login owner, boolean isBehindLink, ResultHandler resultHandler) {
         send(heartbeatInbox, owner, outcome -> {
             if (outcome != Outcome.NO_RESPONDERS) {
                 report(outcome, resultHandler);
-            } else if (allNodesInTouch.getAsBoolean()) {
+            } else if (!isBehindLink && allNodesInTouch.getAsBoolean()) {
                 timers.schedule(INTEREST_MILLIS, () -> askAgain(heartbeatInbox, owner, resultHandler));
             } else {
                 askLater(heartbeatInbox, owner, resultHandler);

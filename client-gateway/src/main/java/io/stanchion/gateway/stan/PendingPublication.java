@@ -107,7 +107,7 @@ final class PendingPublication implements Publication {
         return largeData;
     }
 
-    private void releaseContent() {
+    void releaseContent() {
         content = NOTHING;
         if (largeRequest != null) {
             largeRequest.release();
@@ -150,6 +150,11 @@ final class PendingPublication implements Publication {
     @Override
     public int instance() {
         return connId.isEmpty() ? String.valueOf(ackTo).hashCode() << 1 | 1 : 0;
+    }
+
+    @Override
+    public long linkEpoch() {
+        return 0;
     }
 
     @Override

@@ -18,11 +18,11 @@ import io.stanchion.proto.stan.PingResponse;
  * leader must know about sessions with missed heartbeats.
  */
 final class PingRequests implements Subscriber {
-    private final ReplicatedLog log;
+    private final RequestLog log;
     private final SessionView sessions;
     private final Replies replies;
 
-    PingRequests(Replies replies, ReplicatedLog log, SessionView sessions) {
+    PingRequests(Replies replies, RequestLog log, SessionView sessions) {
         this.replies = replies;
         this.log = log;
         this.sessions = sessions;
@@ -44,7 +44,10 @@ final class PingRequests implements Subscriber {
                     PingSessionProto.newBuilder().setConnId(ping.getConnId()).build();
             CommandProto command = caller.newCommand().setPingSession(ask).build();
             log.append(
-                    ReplicatedLog.NO_CHANNEL, command, reply -> answerKnown(caller, StanErrors.of(reply.getRefusal())));
+                    caller,
+                    ReplicatedLog.NO_CHANNEL,
+                    command,
+                    reply -> answerKnown(caller, StanErrors.of(reply.getRefusal())));
         }
         return true;
     }

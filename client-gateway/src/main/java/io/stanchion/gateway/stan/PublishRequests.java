@@ -2,15 +2,16 @@ package io.stanchion.gateway.stan;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.service.BytesCache;
 import io.stanchion.gateway.service.Caller;
-import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.service.Replies;
 import io.stanchion.gateway.service.WireReader;
 import io.stanchion.gateway.stan.codec.DeliverySize;
@@ -32,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class PublishRequests implements Subscriber {
     private static final int NAMES = 1024;
 
+    private final String subjectPrefix;
     private final MessageBus bus;
-    private final ReplicatedLog log;
+    private final RequestLog log;
     private final Replies replies;
     private final StanCounters counters;
     private final StanAuthorizer authorizer;
@@ -42,22 +44,23 @@ final class PublishRequests implements Subscriber {
     private final BytesCache<Client> clients;
     private final BytesCache<ByteString> connIds;
 
-    /** @param account the account of the clients; empty for the home account */
     PublishRequests(
             MessageBus bus,
-            ReplicatedLog log,
+            RequestLog log,
             Replies replies,
             StanCounters counters,
             StanAuthorizer authorizer,
             RefusalLog refusals,
-            String account) {
+            StanSubjects subjects) {
+        String account = subjects.account();
+        this.subjectPrefix = subjects.publishes() + ".";
         this.bus = bus;
         this.replies = replies;
         this.log = log;
         this.counters = counters;
         this.authorizer = authorizer;
         this.refusals = refusals;
-        this.channels = new BytesCache<>(NAMES, bytes -> Channel.of(account, bytes));
+        this.channels = new BytesCache<>(NAMES, bytes -> Channel.of(account, subjectPrefix, bytes));
         this.clients = new BytesCache<>(NAMES, bytes -> Client.of(account, bytes));
         this.connIds = new BytesCache<>(NAMES, bytes -> AccountLog.fullConnId(account, ByteString.copyFrom(bytes)));
     }
@@ -95,7 +98,7 @@ final class PublishRequests implements Subscriber {
             return;
         }
         Channel channel = channels.find(payload, fields.channelStart, fields.channelLength);
-        if (!channel.isValid()) {
+        if (!channel.isValid() || bypassesSubjectPermissions(message, channel)) {
             refuse(message, payload, fields, StanErrors.INVALID_PUBLISH);
         } else if (!authorizer.mayPublish(StanAuthorizer.of(message), channel.name())) {
             refuse(message, payload, fields, StanErrors.NOT_PERMITTED);
@@ -104,6 +107,11 @@ final class PublishRequests implements Subscriber {
         } else {
             submit(message, payload, fields, channel, largeData);
         }
+    }
+
+    /** The server of a client behind a link has checked only the subject against the permissions of that client. */
+    private static boolean bypassesSubjectPermissions(Message message, Channel channel) {
+        return Caller.linkOf(message) != null && !message.subject().equals(channel.subject());
     }
 
     private boolean isDeliverable(PubFields fields, int largeBytes) {
@@ -133,7 +141,8 @@ final class PublishRequests implements Subscriber {
         if (isLarge(message)) {
             publication.retain(message.content(), largeData);
         }
-        order.submit(() -> log.publish(publication));
+        LinkSender link = Caller.linkOf(message);
+        order.submit(() -> log.publish(publication, link));
     }
 
     private void refuse(Message message, byte[] payload, PubFields fields, String error) {
@@ -156,11 +165,16 @@ final class PublishRequests implements Subscriber {
     /**
      * @param name as the client has written it
      * @param fullName with the account
+     * @param subject where client libraries publish for this channel
      */
-    record Channel(String name, String fullName, boolean isValid) {
-        static Channel of(String account, byte[] bytes) {
+    record Channel(String name, String fullName, Subject subject, boolean isValid) {
+        static Channel of(String account, String subjectPrefix, byte[] bytes) {
             String name = new String(bytes, StandardCharsets.UTF_8);
-            return new Channel(name, new QualifiedName(account, name).toString(), ChannelNames.isValid(name));
+            return new Channel(
+                    name,
+                    new QualifiedName(account, name).toString(),
+                    Subject.of(subjectPrefix + name),
+                    ChannelNames.isValid(name));
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks each delivery to a restricted user against the current permissions of its connection. So a reload, a changed JWT and a reconnect
@@ -22,14 +23,20 @@ final class ServiceGuard implements StreamingGuard {
     private final CloseRequests closes;
     private final SessionView sessions;
     private final String account;
+    private final @Nullable Subject exclusiveSubject;
 
     /** Ack inboxes of the subscriptions whose close is not applied yet. */
     private final Set<String> closing = ConcurrentHashMap.newKeySet();
 
-    ServiceGuard(StanSubjects subjects, StanAuthorizer authorizer, CloseRequests closes, SessionView sessions) {
+    ServiceGuard(
+            StanSubjects subjects,
+            ChannelOwner owner,
+            StanAuthorizer authorizer,
+            CloseRequests closes,
+            SessionView sessions) {
         this.requests = Stream.of(
                         subjects.publishes() + ".>",
-                        subjects.ackInboxes(),
+                        subjects.ackInbox(">"), // those of a partition contain the channel
                         subjects.subscribes(),
                         subjects.subscriptionCloses(),
                         subjects.unsubscribes(),
@@ -38,11 +45,17 @@ final class ServiceGuard implements StreamingGuard {
                         subjects.connects())
                 .map(Subject::of)
                 .toList();
-        this.acks = Subject.of(subjects.ackInboxes());
+        this.acks = Subject.of(subjects.ackInbox(">"));
         this.authorizer = authorizer;
         this.closes = closes;
         this.sessions = sessions;
         this.account = subjects.account();
+        this.exclusiveSubject = owner instanceof SoleOwner ? Subject.of(subjects.connects()) : null;
+    }
+
+    @Override
+    public List<Subject> requests() {
+        return requests;
     }
 
     @Override
@@ -58,6 +71,11 @@ final class ServiceGuard implements StreamingGuard {
     @Override
     public boolean isAck(Subject subject) {
         return acks.matches(subject);
+    }
+
+    @Override
+    public @Nullable Subject exclusiveSubject() {
+        return exclusiveSubject;
     }
 
     @Override

@@ -62,22 +62,24 @@ public final class StanService implements AutoCloseable {
                 new LivenessProbe(ports.requests(), ports.timers(), ports.allNodesConnected(), DUPLICATE_CHECK_MILLIS);
         this.replies = new Replies(bus, ports.timers(), System::nanoTime);
         this.refusals = new RefusalLog(subjects.account());
+        RequestLog requests = new RequestLog(ports.log());
         this.connects = new ConnectRequests(
                 subjects,
                 owner,
                 replies,
                 ports.log(),
+                requests,
                 livenessProbe,
                 new NewSessions(ports.sessions(), ports.timers()),
                 refusals);
-        this.pings = new PingRequests(replies, ports.log(), ports.sessions());
+        this.pings = new PingRequests(replies, requests, ports.sessions());
         StanAuthorizer authorizer = new StanAuthorizer(subjects, ports.deadLetters());
-        this.publishes =
-                new PublishRequests(bus, ports.log(), replies, counters, authorizer, refusals, subjects.account());
+        this.publishes = new PublishRequests(bus, requests, replies, counters, authorizer, refusals, subjects);
         this.acks = new AckRequests(ports.acks(), refusals);
-        this.subscribes = new SubscribeRequests(subjects, owner, replies, authorizer, refusals, ports);
-        this.closes = new CloseRequests(owner, replies, ports.log(), ports.acks(), ports.sessions(), refusals);
-        bus.guardWith(new ServiceGuard(subjects, authorizer, closes, ports.sessions()));
+        this.subscribes = new SubscribeRequests(subjects, owner, replies, requests, authorizer, refusals, ports);
+        this.closes =
+                new CloseRequests(owner, replies, ports.log(), requests, ports.acks(), ports.sessions(), refusals);
+        bus.guardWith(new ServiceGuard(subjects, owner, authorizer, closes, ports.sessions()));
     }
 
     public void start() {

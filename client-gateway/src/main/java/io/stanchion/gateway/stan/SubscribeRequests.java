@@ -1,5 +1,6 @@
 package io.stanchion.gateway.stan;
 
+import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Permissions;
@@ -37,6 +38,7 @@ final class SubscribeRequests implements Subscriber {
     private final ChannelOwner owner;
     private final MessageBus bus;
     private final ReplicatedLog raftLog;
+    private final RequestLog requests;
     private final AckSink acks;
     private final SessionView sessions;
     private final Timers timers;
@@ -49,6 +51,7 @@ final class SubscribeRequests implements Subscriber {
             StanSubjects subjects,
             ChannelOwner owner,
             Replies replies,
+            RequestLog requests,
             StanAuthorizer authorizer,
             RefusalLog refusals,
             StanContext ports) {
@@ -59,6 +62,7 @@ final class SubscribeRequests implements Subscriber {
         this.replies = replies;
         this.bus = ports.bus();
         this.raftLog = ports.log();
+        this.requests = requests;
         this.acks = ports.acks();
         this.sessions = ports.sessions();
         this.timers = ports.timers();
@@ -87,7 +91,8 @@ final class SubscribeRequests implements Subscriber {
         String ackInbox =
                 owner.ackInbox(subjects.newAckInbox(request.getClientId(), caller.login()), request.getSubject());
         boolean mayTakeOver = StanAuthorizer.mayTakeOver(user, request.getClientId());
-        raftLog.append(
+        requests.append(
+                caller,
                 request.getSubject(),
                 command(request, caller, ackInbox, "", mayTakeOver),
                 reply -> onFirstReply(request, reply, ackInbox, caller));
@@ -175,8 +180,10 @@ final class SubscribeRequests implements Subscriber {
         }
     }
 
+    /** Behind a link, interest may be late by any time, so its absence proves nothing. */
     private boolean isForsaken(Subject inbox, Caller caller) {
-        return bus.isInterestKnown()
+        return caller.link() == null
+                && bus.isInterestKnown()
                 && allNodesInTouch.getAsBoolean()
                 && bus.destination(inbox, Message.recipientOf(caller.login())) == null;
     }
@@ -194,8 +201,17 @@ final class SubscribeRequests implements Subscriber {
         SessionLog.subscribed(refusals.fullName(request.getClientId()), request, reply.getSubscribe());
         boolean isSent = replies.send(
                 caller, SubscriptionResponse.newBuilder().setAckInbox(ackInbox).build());
+        LinkSender link = caller.link();
+        if (link == null) {
+            startDelivery(request, reply.getSubscribe(), ackInbox, isSent);
+        } else { // the leader may deliver through a link of its own
+            link.afterRoundTrip(() -> startDelivery(request, reply.getSubscribe(), ackInbox, isSent));
+        }
+    }
+
+    private void startDelivery(SubscriptionRequest request, SubscribeReply reply, String ackInbox, boolean isAnswered) {
         StartDeliveryProto start = StartDeliveryProto.newBuilder()
-                .setSubscription(reply.getSubscribe().getSubscription())
+                .setSubscription(reply.getSubscription())
                 .setAckInbox(ackInbox)
                 .build();
         CommandProto command = CommandProto.newBuilder().setStartDelivery(start).build();
@@ -203,7 +219,7 @@ final class SubscribeRequests implements Subscriber {
         // is lost, the leader
         // starts the delivery after a while.
         raftLog.appendWithNextBatch(request.getSubject(), command, started -> {});
-        if (isSent && !hasNothingStored(request, reply.getSubscribe())) {
+        if (isAnswered && !hasNothingStored(request, reply)) {
             acks.onSubscribeAnswered(ackInbox); // stored messages need not wait for the log
         }
     }

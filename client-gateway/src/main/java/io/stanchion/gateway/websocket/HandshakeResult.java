@@ -107,7 +107,8 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
     private static void checkPath(String uri) throws HandshakeException {
         String path = new QueryStringDecoder(uri).rawPath();
         if (path.endsWith("/leafnode") || path.endsWith("/mqtt")) {
-            throw new HandshakeException(HttpResponseStatus.NOT_FOUND, "leaf nodes and MQTT clients are not served");
+            throw new HandshakeException(
+                    HttpResponseStatus.NOT_FOUND, "leaf nodes and MQTT clients are not served over WebSockets");
         }
     }
 

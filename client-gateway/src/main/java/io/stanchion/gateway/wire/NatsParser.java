@@ -15,11 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The line of an operation is copied into an array, and a payload is not copied. Code that reads single bytes from a buffer of Netty is
  * many times slower until the JIT has fully optimized it, which takes minutes on a lightly loaded node.
- *
- * <p>The beginning of an incomplete operation is copied to a buffer. That buffer grows with the bytes that arrive, not with the size that
- * the client has announced, so an announced size costs no memory.
  */
-public final class NatsParser implements AutoCloseable {
+public final class NatsParser extends IncrementalParser<NatsSink> {
     private static final byte LF = '\n';
     private static final byte CR = '\r';
     private static final int ARGUMENTS_MAX = 5;
@@ -36,7 +33,6 @@ public final class NatsParser implements AutoCloseable {
     /** A longer line, such as CONNECT, gets a temporary array. */
     private static final int LINE_BYTES = 256;
 
-    private final ByteBufAllocator allocator;
     private int controlLineMax;
     private int payloadMax;
     /** The current line. Unless it is long, it remains here until its payload is complete. */
@@ -48,11 +44,7 @@ public final class NatsParser implements AutoCloseable {
 
     private State state = State.CONTROL_LINE;
     private boolean headersAllowed;
-    private boolean stopped;
-    private boolean paused;
     private boolean postponed;
-    /** The start of an operation whose rest has not arrived. */
-    private @Nullable ByteBuf carry;
     /** Bytes of the control line which are known to hold no LF. */
     private int scanned;
 
@@ -72,7 +64,7 @@ public final class NatsParser implements AutoCloseable {
     }
 
     public NatsParser(ByteBufAllocator allocator, int controlLineMax, int payloadMax) {
-        this.allocator = allocator;
+        super(allocator);
         this.controlLineMax = controlLineMax;
         this.payloadMax = payloadMax;
     }
@@ -93,124 +85,26 @@ public final class NatsParser implements AutoCloseable {
         headersAllowed = allowed;
     }
 
-    /** Ignores everything from here on; may be called by the sink. */
-    public void stop() {
-        stopped = true;
-    }
-
-    /** Buffers further input until {@link #resume}; may be called by the sink. */
-    public void pause() {
-        paused = true;
-    }
-
     /** Pauses before the publish that the sink is handling, so that the sink gets it again after {@link #resume}. To be called by the sink. */
     public void postponePublish() {
-        paused = true;
+        pause();
         postponed = true;
     }
 
-    /** Reads what was kept. */
-    public void resume(NatsSink sink) {
-        paused = false;
-        if (carry != null) {
-            readCarried(carry, sink);
-        }
-        discardReadBytes();
-        endRead();
+    @Override
+    protected int awaitedBytes() {
+        return state == State.PAYLOAD ? lineLength + contentLength + 2 : UP_TO_LINE_END;
     }
 
-    /** Without this, the buffer would grow with each pause. The rest is copied, because the sink may have retained slices of the buffer. */
-    private void discardReadBytes() {
-        ByteBuf used = carry;
-        if (used != null && used.readerIndex() > 0) {
-            carry = null;
-            keep(used);
-            used.release();
-        }
-    }
-
-    private boolean isRunning() {
-        return !stopped && !paused;
-    }
-
-    /** Bytes that are kept because their operation is incomplete. */
-    public int carriedBytes() {
-        return carry == null ? 0 : carry.readableBytes();
-    }
-
-    /** The size of the buffer that holds these bytes. */
-    public int bufferBytes() {
-        return carry == null ? 0 : carry.capacity();
-    }
-
-    /** Reads all of {@code in}; the caller keeps ownership. */
-    public void feed(ByteBuf in, NatsSink sink) {
-        while (carry != null && in.isReadable() && isRunning()) {
-            feedCarried(carry, in, sink);
-        }
-        while (isRunning() && in.isReadable() && step(in, sink)) {
-            // each step reads one line or one payload
-        }
-        if (!stopped && in.isReadable()) {
-            keep(in);
-        }
-        endRead();
-    }
-
-    private void endRead() {
+    @Override
+    protected void releaseLongLine() {
         if (line.length > LINE_BYTES) {
-            line = Arrays.copyOf(line, LINE_BYTES); // the client may be silent from now on
-        }
-        if (stopped) {
-            close();
+            line = Arrays.copyOf(line, LINE_BYTES);
         }
     }
 
     @Override
-    public void close() {
-        stopped = true;
-        if (carry != null) {
-            carry.release();
-            carry = null;
-        }
-    }
-
-    private void feedCarried(ByteBuf carried, ByteBuf in, NatsSink sink) {
-        carried.writeBytes(in, Math.min(missingBytes(carried, in), in.readableBytes()));
-        readCarried(carried, sink);
-    }
-
-    private void readCarried(ByteBuf carried, NatsSink sink) {
-        while (isRunning() && carried.isReadable() && step(carried, sink)) {
-            // each step reads one line or one payload
-        }
-        if (!carried.isReadable() && carry != null) {
-            carry = null;
-            carried.release();
-        }
-    }
-
-    /** Returns how many bytes belong to the incomplete operation. The operations after it are parsed without a copy. */
-    private int missingBytes(ByteBuf carried, ByteBuf in) {
-        if (state == State.PAYLOAD) {
-            return lineLength + contentLength + 2 - carried.readableBytes();
-        }
-        int end = in.indexOf(in.readerIndex(), in.writerIndex(), LF);
-        return end < 0 ? in.readableBytes() : end + 1 - in.readerIndex();
-    }
-
-    private void keep(ByteBuf in) {
-        if (carry != null) {
-            carry.writeBytes(in); // paused
-            return;
-        }
-        int count = in.readableBytes();
-        int needed = state == State.PAYLOAD ? lineLength + contentLength + 2 : count + 64;
-        carry = allocator.buffer(Math.max(count, Math.min(needed, 4 * count))).writeBytes(in);
-    }
-
-    /** Returns false when more bytes are needed; nothing has been consumed in that case. */
-    private boolean step(ByteBuf in, NatsSink sink) {
+    protected boolean step(ByteBuf in, NatsSink sink) {
         return switch (state) {
             case CONTROL_LINE -> readControlLine(in, sink);
             case PAYLOAD -> readPayload(in, sink);
@@ -404,7 +298,7 @@ public final class NatsParser implements AutoCloseable {
     }
 
     private boolean violation(ProtocolViolation violation, String details, NatsSink sink) {
-        stopped = true;
+        stop();
         sink.onViolation(violation, details);
         return true;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.connection.socket.TlsHandler;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;
@@ -122,7 +123,7 @@ class MemoryGuardTest {
         plain.writeInbound(Unpooled.copiedBuffer("PING", StandardCharsets.US_ASCII));
         plain.writeInbound(Unpooled.wrappedBuffer(new byte[50_000])); // the rest of this line is dropped
 
-        assertThat(gateway.sockets()).extracting(Connection::heldBytes).contains(40_000L, 65_536L);
+        assertThat(gateway.sockets()).extracting(BufferHolder::heldBytes).contains(40_000L, 65_536L);
         List.of(tls, plain).forEach(EmbeddedChannel::finishAndReleaseAll);
     }
 }

@@ -121,7 +121,7 @@ class ReadThrottleTest {
         EmbeddedChannel ann = connect("ann");
         write(ann, request("subscribe", 1) + request("publish", LARGE_BYTES));
 
-        gateway.sockets().iterator().next().closeGracefully(CloseReason.SERVER_SHUTDOWN);
+        gateway.connections().iterator().next().closeGracefully(CloseReason.SERVER_SHUTDOWN);
         ann.runPendingTasks();
 
         assertThat(gateway.drainingPublishers().drained()).isNotDone();
@@ -133,7 +133,7 @@ class ReadThrottleTest {
         EmbeddedChannel ann = connect("ann");
         write(ann, request("a", 1) + request("b", LARGE_BYTES));
         ann.freezeTime();
-        gateway.sockets().iterator().next().closeGracefully(CloseReason.SERVER_SHUTDOWN);
+        gateway.connections().iterator().next().closeGracefully(CloseReason.SERVER_SHUTDOWN);
         ann.runPendingTasks();
         ann.advanceTimeBy(100, TimeUnit.MILLISECONDS);
         ann.runPendingTasks();

@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,11 @@ class StreamingPrivacyTest {
     @BeforeEach
     void serve() {
         router.guardWith(new StreamingGuard() {
+            @Override
+            public List<Subject> requests() {
+                return List.of(Subject.of("_STAN.pub.>"));
+            }
+
             @Override
             public boolean isRequest(Subject subject) {
                 return subject.startsWith(Subject.of("_STAN.pub."));
@@ -44,6 +50,11 @@ class StreamingPrivacyTest {
             @Override
             public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
                 return !recipient.channel().equals("revoked");
+            }
+
+            @Override
+            public Subject exclusiveSubject() {
+                return Subject.of("_STAN.discover.test");
             }
         });
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Fails a test class that leaks a buffer. Sees only collected buffers, so it may miss a leak, but has no false positives. */
-final class LeakDetectorExtension implements BeforeAllCallback, AfterAllCallback {
+public final class LeakDetectorExtension implements BeforeAllCallback, AfterAllCallback {
     private static final int ALLOCATIONS_THAT_REPORT = 100;
 
     private final List<String> leaks = new CopyOnWriteArrayList<>();

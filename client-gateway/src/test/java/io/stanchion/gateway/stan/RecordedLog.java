@@ -26,6 +26,8 @@ final class RecordedLog implements ReplicatedLog, AckSink {
     /** Ack inboxes of subscriptions whose clients have their answer. */
     final List<String> answered = new ArrayList<>();
 
+    boolean isSaturated;
+
     AckProto unrecorded = AckProto.getDefaultInstance();
     private final Queue<Consumer<ReplyProto>> unanswered = new ArrayDeque<>();
 
@@ -73,7 +75,7 @@ final class RecordedLog implements ReplicatedLog, AckSink {
 
     @Override
     public boolean isSaturated() {
-        return false;
+        return isSaturated;
     }
 
     @Override

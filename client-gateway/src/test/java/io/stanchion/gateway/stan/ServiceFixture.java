@@ -40,6 +40,7 @@ public final class ServiceFixture {
 
     final Router router = new Router();
     final List<Runnable> timers = new ArrayList<>();
+    final List<Long> delaysMillis = new ArrayList<>();
     final RecordedLog log = new RecordedLog();
     final Map<ByteString, SessionView.Health> sessions = new HashMap<>();
     final Map<String, Long> sessionNumbers = new HashMap<>();
@@ -70,6 +71,7 @@ public final class ServiceFixture {
     private ServiceFixture(String account, int requestsMax, StanService.Factory factory) {
         Timers byHand = (delayMillis, task) -> {
             timers.add(task);
+            delaysMillis.add(delayMillis);
             return () -> timers.remove(task);
         };
         service = factory.create(
@@ -181,6 +183,11 @@ public final class ServiceFixture {
     /** As this client. */
     void tell(String subject, byte[] payload, Sender client) {
         router.publish(new Message(Subject.of(subject), null, 0, Unpooled.wrappedBuffer(payload), null, client));
+    }
+
+    void ask(String subject, MessageLite request, Sender client) {
+        ByteBuf content = Unpooled.wrappedBuffer(request.toByteArray());
+        router.publish(new Message(Subject.of(subject), Subject.of(INBOX), 0, content, null, client));
     }
 
     /** As a client that may do everything. */

@@ -15,6 +15,7 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.producer.LinkAssignments;
 import io.stanchion.raftsm.model.producer.PublishFence;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record Append(String channel, List<Publisher> publishers, ByteString records)
         implements Command, AppendLarge.Message {
     private static final Refusal UNKNOWN_PUBLISHER = Refusals.of(Refusal.Code.UNKNOWN_PUBLISHER);
+    private static final Refusal LINK_REASSIGNED = Refusals.of(Refusal.Code.LINK_REASSIGNED);
     private static final Refusal OVERTAKEN = Refusals.of(Refusal.Code.OVERTAKEN);
 
     /**
@@ -34,6 +36,7 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
      * @param isAdmin an administrator needs no session
      * @param connectedNanos when its TCP connection was accepted; 0 if that is not known
      * @param instance see {@link PublishFence}
+     * @param linkEpoch see {@link LinkAssignments#admits}
      */
     public record Publisher(
             ByteString connId,
@@ -42,9 +45,10 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
             boolean isAdmin,
             Login login,
             long connectedNanos,
-            int instance) {
+            int instance,
+            long linkEpoch) {
         public Publisher(ByteString connId, String clientId, int count, boolean isAdmin, Login login) {
-            this(connId, clientId, count, isAdmin, login, 0, 0);
+            this(connId, clientId, count, isAdmin, login, 0, 0, 0);
         }
 
         public Publisher(ByteString connId, String clientId, int count) {
@@ -106,6 +110,9 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
             boolean channelExists,
             MachineState state,
             long nowNanos) {
+        if (!state.linkAssignments().admits(publisher.linkEpoch())) {
+            return LINK_REASSIGNED; // first, because any other refusal would be sent to the client
+        }
         if (session == null && !publisher.isAdmin()) {
             return UNKNOWN_PUBLISHER;
         }

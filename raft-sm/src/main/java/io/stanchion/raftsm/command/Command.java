@@ -22,6 +22,7 @@ public sealed interface Command
                 BeginTerm,
                 Configure,
                 Tick,
+                AssignLinks,
                 ExpireChannel,
                 DeleteChannel,
                 PurgeChannel,

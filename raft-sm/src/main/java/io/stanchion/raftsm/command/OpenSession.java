@@ -75,6 +75,7 @@ public record OpenSession(SessionRecord session, long replaces) implements Comma
                 .setRegisteredHeartbeatInbox(registered.heartbeatInbox())
                 .setRegisteredUser(registered.user())
                 .setRegisteredRestricted(registered.login().isRestricted())
+                .setRegisteredBehindLink(registered.isBehindLink())
                 .build();
         return new Outcome(ReplyProto.newBuilder().setOpenSession(reply).build(), Outcome.NOTHING.effects());
     }

@@ -7,6 +7,7 @@ import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.raftsm.budget.Charge;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.effect.Effect.SessionOpened;
 import io.stanchion.raftsm.model.producer.PublishFence;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
@@ -26,6 +27,7 @@ public final class ClientSession extends StoredRow {
     private final int pingInterval;
     private final int pingMaxOut;
     private final long source;
+    private final boolean isBehindLink;
     private final Charge charge;
     private final Charge reserveCharge;
     private final TreeMap<Long, Subscription> subscriptions = new TreeMap<>();
@@ -48,6 +50,7 @@ public final class ClientSession extends StoredRow {
         pingInterval = stored.getPingInterval();
         pingMaxOut = stored.getPingMaxOut();
         source = stored.getSource();
+        isBehindLink = stored.getBehindLink();
         login = stored.getUser().isEmpty() ? Login.ANONYMOUS : new Login(stored.getUser(), stored.getRestricted());
         fence = new PublishFence(stored.getConnectedNanos(), stored.getInstance(), stored.getFencedNanos());
         heartbeatsMissed = stored.getHeartbeatsMissed();
@@ -97,6 +100,15 @@ public final class ClientSession extends StoredRow {
 
     public String heartbeatInbox() {
         return heartbeatInbox;
+    }
+
+    /** Whether the client opened this session at another NATS server. */
+    public boolean isBehindLink() {
+        return isBehindLink;
+    }
+
+    SessionOpened opened() {
+        return new SessionOpened(clientId, number, connId, heartbeatInbox, login());
     }
 
     List<String> inboxPrefixes() {
@@ -228,6 +240,7 @@ public final class ClientSession extends StoredRow {
                 .setFencedNanos(fence.sinceNanos())
                 .setHeartbeatsMissed(heartbeatsMissed)
                 .setSource(source)
+                .setBehindLink(isBehindLink)
                 .setUser(login.user())
                 .setRestricted(login.isRestricted())
                 .addAllInboxPrefixes(inboxPrefixes)

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.producer.LinkAssignments;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.StoredRow;
@@ -25,6 +26,7 @@ final class MachineHeader extends StoredRow {
     long deliveringTerm;
     ReplicatedSettings settings = ReplicatedSettings.NONE;
     PatternLimits patternLimits = PatternLimits.NONE;
+    final LinkAssignments linkAssignments = new LinkAssignments(this::changed);
 
     /** Term of the last entry. */
     long lastTerm;
@@ -63,6 +65,7 @@ final class MachineHeader extends StoredRow {
         configure(ReplicatedSettings.from(stored.getSettings()));
         memoryBytes = stored.getMemoryBytes();
         patternLimits = PatternLimits.from(stored.getPatternLimitsList());
+        linkAssignments.restore(stored.getLinkAssignmentsList());
         lastTerm = stored.getLastTerm();
         leaderlessNanos = stored.getLeaderlessNanos();
         deliveredUntilNanos = stored.getDeliveredUntilNanos();
@@ -139,6 +142,7 @@ final class MachineHeader extends StoredRow {
                 .setDeliveringTerm(deliveringTerm)
                 .setSettings(settings.toProto())
                 .addAllPatternLimits(patternLimits.toProto())
+                .addAllLinkAssignments(linkAssignments.toRecords())
                 .setLastTerm(lastTerm)
                 .setLeaderlessNanos(leaderlessNanos)
                 .setDeliveredUntilNanos(deliveredUntilNanos)

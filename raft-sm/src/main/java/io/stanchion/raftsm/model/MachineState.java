@@ -13,13 +13,13 @@ import io.stanchion.raftsm.effect.Effect.ChannelCreated;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
-import io.stanchion.raftsm.effect.Effect.SessionOpened;
 import io.stanchion.raftsm.effect.Effect.TermBegun;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.producer.LinkAssignments;
 import io.stanchion.raftsm.model.producer.ProducerState;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
@@ -190,6 +190,10 @@ public final class MachineState {
         return known;
     }
 
+    public LinkAssignments linkAssignments() {
+        return header.linkAssignments;
+    }
+
     /** Collects the effects of one command. The leader of {@code term} gets delivery effects only after it has taken over. */
     public EffectCollector effectCollector(long term, long timeNanos) {
         return new EffectCollector(timeNanos, header.activeNanos(), header.deliveringTerm == term);
@@ -287,7 +291,7 @@ public final class MachineState {
         if (isRepeated) {
             return out;
         }
-        sessions.all().forEach(session -> out.add(opened(session)));
+        sessions.all().forEach(session -> out.add(session.opened()));
         out.add(new TermBegun(
                 header.deliveredUntilNanos,
                 subscriptions.consumers().stream().map(Consumer::snapshot).toList()));
@@ -354,12 +358,7 @@ public final class MachineState {
         header.changed();
         sessions.add(session);
         session.changed();
-        out.add(opened(session));
-    }
-
-    private static SessionOpened opened(ClientSession session) {
-        return new SessionOpened(
-                session.clientId(), session.number(), session.connId(), session.heartbeatInbox(), session.login());
+        out.add(session.opened());
     }
 
     /** Unregisters a client; all its subscriptions are closed. */

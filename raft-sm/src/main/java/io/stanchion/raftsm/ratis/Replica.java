@@ -10,6 +10,7 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.Sessions;
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.view.StateQueries;
 import io.stanchion.raftsm.store.Checkpoint;
@@ -244,6 +245,11 @@ final class Replica {
 
     RunStore runs() {
         return store.runs();
+    }
+
+    /** May be called from any thread. */
+    List<LinkAssignment> linkAssignments() {
+        return state.linkAssignments().all();
     }
 
     Sessions sessions() {

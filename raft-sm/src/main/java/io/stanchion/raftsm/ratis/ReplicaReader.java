@@ -5,6 +5,7 @@ import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.raftsm.model.view.ReplicaView;
@@ -56,6 +57,17 @@ public final class ReplicaReader implements ReplicaView {
     public ImportPhase importPhase() {
         Replica running = replica.get();
         return running == null ? ImportPhase.UNDECIDED : running.importPhase();
+    }
+
+    @Override
+    public List<LinkAssignment> linkAssignments() {
+        Replica running = replica.get();
+        return running == null ? List.of() : running.linkAssignments();
+    }
+
+    @Override
+    public long originNanos() {
+        return query(0L, StateQueries::originNanos);
     }
 
     @Override

@@ -89,7 +89,7 @@ final class AppendTest {
     private Refusal.Code publish(ByteString connId, String clientId, long connectedNanos) {
         Append append = new Append(
                 "orders",
-                List.of(new Append.Publisher(connId, clientId, 1, false, Login.ANONYMOUS, connectedNanos, instance)),
+                List.of(new Append.Publisher(connId, clientId, 1, false, Login.ANONYMOUS, connectedNanos, instance, 0)),
                 RECORD);
         AppendReply reply =
                 append.apply(new ApplyContext(1, 2, now), state).reply().getAppend();

@@ -3,5 +3,11 @@ package io.stanchion.chaos.nemesis.model;
 /** Records the actions of a nemesis. The implementation adds the time. */
 @FunctionalInterface
 public interface FaultLog {
+    /** The note in the history when a fault is healed. */
+    String HEALED = "all nodes are ready";
+
+    /** The note that ends an outage for the clients behind a link. */
+    String LINKS_SERVED = "the links are served again";
+
     void record(String what);
 }

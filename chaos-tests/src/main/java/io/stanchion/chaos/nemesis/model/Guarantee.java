@@ -6,6 +6,8 @@ public enum Guarantee {
     SILENT,
     /** A majority stays: no error that a client sees, and no pause of 10 s or more. */
     SHORT,
+    /** For clients behind a link: as {@link #SHORT}, but requests that are sent during an outage may time out. Sessions survive. */
+    BEHIND_LINK,
     /** There may be no majority for long: errors of the protocol are allowed. */
     LONG;
 

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.connection.status;
 
+import io.stanchion.gateway.security.JwtException;
+
 /** Why a connection was closed, with the text that monitoring shows. */
 public enum CloseReason {
     CLIENT_CLOSED("Client Closed"),
@@ -22,12 +24,31 @@ public enum CloseReason {
     SLOW_CONSUMER_NODE_MEMORY("Slow Consumer (Node Memory)"),
     WRITE_ERROR("Write Error"),
     SERVER_SHUTDOWN("Server Shutdown"),
-    KICKED("Kicked");
+    KICKED("Kicked"),
+    // Only links to other servers end for these reasons.
+    WRONG_PORT("Incorrect Port"),
+    DUPLICATE_LINK("Duplicate Link"),
+    WRONG_CLUSTER("Wrong Cluster"),
+    LOOP_DETECTED("Loop Detected"),
+    PERMISSIONS_VIOLATION("Permissions Violation"),
+    MINIMUM_VERSION("Minimum Version Required"),
+    REMOTE_ERROR("Remote Error"),
+    REMOVED("Removed"),
+    LINK_MEMORY_EXCEEDED("Link Memory Exceeded");
 
     private final String text;
 
     CloseReason(String text) {
         this.text = text;
+    }
+
+    /** For a login with a JWT that is no longer valid. */
+    public static CloseReason of(JwtException.Failure failure) {
+        return switch (failure) {
+            case REVOKED -> CREDENTIALS_REVOKED;
+            case USER_EXPIRED, ACCOUNT_EXPIRED -> AUTHENTICATION_EXPIRED;
+            case REFUSED -> AUTHENTICATION_FAILURE;
+        };
     }
 
     public String text() {

@@ -3,13 +3,18 @@ package io.stanchion.gateway.core.account;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.forwarding.LinkPeer;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +36,7 @@ public final class Account {
     private final Router router;
     private final ClientMemory evictableMemory;
     private final AtomicInteger clients = new AtomicInteger();
+    private final Set<AccountLink> links = ConcurrentHashMap.newKeySet();
 
     /** Guarded by the lock of {@link Accounts}. */
     private final Map<Import, ImportedService> services = new HashMap<>();
@@ -44,8 +50,8 @@ public final class Account {
     /** @param onPeerBytes called with the change in the memory that the subscriptions of other nodes use on this node */
     Account(String name, LongConsumer onPeerBytes, ClientMemory evictableMemory) {
         this.name = name;
-        this.router = new Router(onPeerBytes);
         this.evictableMemory = evictableMemory;
+        this.router = new Router(onPeerBytes, newCharge(), System::nanoTime);
     }
 
     public String name() {
@@ -137,6 +143,27 @@ public final class Account {
         return patterns;
     }
 
+    /**
+     * Adds a link to another NATS server to this account.
+     *
+     * @param spokeCluster the cluster name of a {@link Hop#LEAF}; otherwise empty
+     * @param login the identity of all clients behind the link
+     */
+    public AccountLink attach(Hop kind, String spokeCluster, Login login, LinkPeer peer) {
+        AccountLink link = new AccountLink(this, kind, spokeCluster, login, peer);
+        links.add(link);
+        link.subscribeToImports();
+        return link;
+    }
+
+    void detach(AccountLink link) {
+        links.remove(link);
+    }
+
+    List<ImportedStream> streams() {
+        return streams;
+    }
+
     /** Called with the lock of {@link Accounts}. Returns whether clients have to subscribe to imports again. */
     boolean change(AccountRules changed, Accounts accounts) {
         AccountRules before = rules;
@@ -160,7 +187,7 @@ public final class Account {
                             added,
                             router,
                             accounts.named(added.exporter()).router(),
-                            this::newChargeForImports,
+                            this::newCharge,
                             System::nanoTime));
         }
         List<Import> wantedStreams = changed.imports(Import.Kind.STREAM);
@@ -170,18 +197,20 @@ public final class Account {
                     .map(each -> new ImportedStream(
                             each, accounts.named(each.exporter()).router()))
                     .toList();
+            links.forEach(AccountLink::subscribeToImports);
         }
         return hasChanged;
     }
 
-    /** All imports of an account together count as one user. */
-    private Charge newChargeForImports() {
+    /** The reply subjects that are kept for the imports and links of an account together count as one user. */
+    private Charge newCharge() {
         return new Charge(evictableMemory, ClientMemory.Owner.of(name, "", 0));
     }
 
     /** Called with the lock of {@link Accounts}. */
     void removeExpiredReplyPaths() {
         services.values().forEach(ImportedService::removeExpiredReplyPaths);
+        router.removeExpiredReplies();
     }
 
     @Override

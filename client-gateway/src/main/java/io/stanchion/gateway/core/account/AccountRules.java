@@ -14,9 +14,15 @@ public record AccountRules(Limits limits, List<Import> imports) {
      * @param connectionsMax per account, in the whole cluster
      * @param subscriptionsMax per connection
      * @param payloadMaxBytes including headers
+     * @param leafLinksMax accepted leaf links per account, in the whole cluster
      */
-    public record Limits(int connectionsMax, int subscriptionsMax, int payloadMaxBytes) {
+    public record Limits(int connectionsMax, int subscriptionsMax, int payloadMaxBytes, int leafLinksMax) {
         public static final Limits NONE = new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+
+        /** Limits for clients only. */
+        public Limits(int connectionsMax, int subscriptionsMax, int payloadMaxBytes) {
+            this(connectionsMax, subscriptionsMax, payloadMaxBytes, Integer.MAX_VALUE);
+        }
     }
 
     List<Import> imports(Import.Kind kind) {

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.Registration;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ public final class Accounts {
         }
     }
 
-    /** Releases the memory of requests to imported services that were not answered in time. To be called periodically. */
+    /** Releases the memory of requests to imported services that were not answered in time, and of routed replies. To be called periodically. */
     public void removeExpiredReplyPaths() {
         adding.lock();
         try {
@@ -112,7 +113,7 @@ public final class Accounts {
         }
     }
 
-    /** The {@link io.stanchion.gateway.core.router.SubscriptionCost} of all subscriptions of other nodes, in all accounts. */
+    /** The {@link io.stanchion.gateway.core.router.SubscriptionCost} of all subscriptions of other nodes and of their leaf nodes, in all accounts. */
     public long peerInterestBytes() {
         return peerInterestBytes.get();
     }
@@ -132,7 +133,7 @@ public final class Accounts {
      *
      * @return removes the listener
      */
-    public AutoCloseable listen(Consumer<Account> listener) {
+    public Registration listen(Consumer<Account> listener) {
         adding.lock();
         try {
             byName.values().forEach(listener);

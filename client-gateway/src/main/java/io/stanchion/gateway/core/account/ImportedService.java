@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.account;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
@@ -87,7 +88,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
         this.there = definition.mapping().reversed();
         this.rules = definition.responses();
         this.replies = new ReplyPaths(exporter, importer, rules, newCharge, nanoTime);
-        this.requests = importer.subscribe(definition.mapping().target(), null, Scope.NODE, this);
+        this.requests = importer.subscribe(definition.mapping().target(), null, Scope.IMPORT, this);
     }
 
     /**
@@ -100,6 +101,9 @@ final class ImportedService implements Subscriber, AutoCloseable {
     public boolean deliver(Message request) {
         Sender sender = request.sender();
         if (sender == null || importer.streaming().isRequest(request.subject())) {
+            return false;
+        }
+        if (sender instanceof LinkSender link && link.mayBeReplaced()) {
             return false;
         }
         ImportPath before = ImportPath.of(request);

@@ -43,10 +43,25 @@ final class ImportedStream {
                 : exporter.subscribe(exported, queueGroup, Scope.CLUSTER, new Importing(subscriber));
     }
 
+    Router exporter() {
+        return exporter;
+    }
+
     /**
-     * Maps each message to its subject in this account. Streaming traffic stays in the exporting account, because it belongs to that
-     * account's users.
+     * Streaming traffic stays in the exporting account, because it belongs to that account's users. As in nats-server, a request that was
+     * imported itself is not forwarded. Otherwise two accounts could send it back and forth.
      */
+    boolean exports(Message message) {
+        return !(message.sender() instanceof ImportedService.Requester)
+                && message.recipient() == null
+                && !exporter.streaming().isRequest(message.subject());
+    }
+
+    /** The message under its subject in this account. */
+    Message imported(Message message) {
+        return message.withSubjects(definition.mapping().apply(message.subject()), message.reply());
+    }
+
     private final class Importing implements Subscriber {
         private final Subscriber subscriber;
 
@@ -54,19 +69,9 @@ final class ImportedStream {
             this.subscriber = subscriber;
         }
 
-        /** As in nats-server, a request that was imported itself is not forwarded. Otherwise two accounts could send it back and forth. */
         @Override
         public boolean deliver(Message message) {
-            return !(message.sender() instanceof ImportedService.Requester)
-                    && message.recipient() == null
-                    && !exporter.streaming().isRequest(message.subject())
-                    && subscriber.deliver(new Message(
-                            definition.mapping().apply(message.subject()),
-                            message.reply(),
-                            message.headerBytes(),
-                            message.content(),
-                            message.term(),
-                            message.sender()));
+            return exports(message) && subscriber.deliver(imported(message));
         }
 
         @Override

@@ -26,7 +26,11 @@ final class GroupInterest {
         this.members = members;
         this.peers = peers;
         this.weights = weights;
-        this.destinations = members.size() + Arrays.stream(weights).sum();
+        int sum = members.size();
+        for (int weight : weights) {
+            sum += weight;
+        }
+        this.destinations = sum;
     }
 
     static GroupInterest empty(Subject name) {
@@ -48,6 +52,11 @@ final class GroupInterest {
     /** The number of members in the whole cluster. */
     int destinations() {
         return destinations;
+    }
+
+    /** The number of members on other nodes. */
+    int peerMembers() {
+        return destinations - members.size();
     }
 
     boolean isEmpty() {

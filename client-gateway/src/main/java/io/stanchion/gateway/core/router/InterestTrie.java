@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.TokenHash;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class InterestTrie {
     static final InterestTrie EMPTY = new InterestTrie(TrieNode.ROOT, 0);
+
+    private static final byte[] STAR = {'*'};
+    private static final byte[] FULL_WILDCARD = {'>'};
 
     private final TrieNode root;
     /** Different for each state of a router. A match that was found under another generation is stale. */
@@ -31,7 +35,7 @@ final class InterestTrie {
         return root.isEmpty();
     }
 
-    /** Updates the subscriptions with exactly this pattern. The function must be pure: it may run more than once. */
+    /** Updates the subscriptions with exactly this pattern. */
     InterestTrie with(Subject pattern, UnaryOperator<Interests> change) {
         return newState(with(root, pattern, 0, change));
     }
@@ -77,6 +81,35 @@ final class InterestTrie {
             from = to + 1;
         }
         return node == null ? Interests.NONE : node.exact();
+    }
+
+    /** Calls the visitor for each pattern that has subscriptions. */
+    void forEach(BiConsumer<Subject, Interests> visitor) {
+        visit(root, new byte[0], visitor);
+    }
+
+    private static void visit(TrieNode node, byte[] pattern, BiConsumer<Subject, Interests> visitor) {
+        if (!node.exact().isEmpty()) {
+            visitor.accept(Subject.ofBytes(pattern), node.exact());
+        }
+        if (!node.fullWildcard().isEmpty()) {
+            visitor.accept(Subject.ofBytes(extended(pattern, FULL_WILDCARD)), node.fullWildcard());
+        }
+        TrieNode star = node.star();
+        if (star != null) {
+            visit(star, extended(pattern, STAR), visitor);
+        }
+        node.children().forEach(child -> visit(child, extended(pattern, child.token()), visitor));
+    }
+
+    private static byte[] extended(byte[] pattern, byte[] token) {
+        if (pattern.length == 0) {
+            return token;
+        }
+        byte[] longer = Arrays.copyOf(pattern, pattern.length + 1 + token.length);
+        longer[pattern.length] = '.';
+        System.arraycopy(token, 0, longer, pattern.length + 1, token.length);
+        return longer;
     }
 
     private InterestTrie newState(TrieNode changed) {

@@ -1,7 +1,15 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.gateway.core.forwarding.LinkInterests;
+import io.stanchion.gateway.core.forwarding.NextHop;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The subscribers of one pattern, or of all patterns that match one subject. Immutable; the arrays are never written to. */
@@ -9,20 +17,27 @@ final class Interests {
     static final Peer[] NO_PEERS = {};
     static final GroupInterest[] NO_GROUPS = {};
     private static final RemoteInterest[] NO_REMOTE = {};
-    static final Interests NONE = new Interests(LocalInterestList.EMPTY, NO_PEERS, NO_GROUPS);
+    static final Interests NONE = new Interests(LocalInterestList.EMPTY, NO_PEERS, NO_GROUPS, LinkInterests.NONE);
 
     private final LocalInterestList plain;
     private final Peer[] peers;
     private final GroupInterest[] groups;
     private final RemoteInterest[] remote;
+    private final LinkInterests links;
     private final boolean service;
 
     /** The merged subscribers of several patterns. Routing does not need the users of other nodes. */
-    Interests(LocalInterestList plain, Peer[] peers, GroupInterest[] groups) {
-        this(plain, peers, groups, NO_REMOTE);
+    Interests(LocalInterestList plain, Peer[] peers, GroupInterest[] groups, LinkInterests links) {
+        this(plain, peers, groups, NO_REMOTE, links);
     }
 
-    private Interests(LocalInterestList plain, Peer[] peers, GroupInterest[] groups, RemoteInterest[] remote) {
+    private Interests(
+            LocalInterestList plain,
+            Peer[] peers,
+            GroupInterest[] groups,
+            RemoteInterest[] remote,
+            LinkInterests links) {
+        this.links = links;
         this.remote = remote;
         this.plain = plain;
         this.peers = peers;
@@ -51,13 +66,77 @@ final class Interests {
         return remote;
     }
 
+    /** What the links of this node and of other nodes have announced. It is not part of {@link #peers} and {@link #groups}. */
+    LinkInterests links() {
+        return links;
+    }
+
     /** Whether a service of this node is among the subscribers. */
     boolean hasService() {
         return service;
     }
 
     boolean isEmpty() {
-        return plain.size() == 0 && peers.length == 0 && groups.length == 0;
+        return !hasClients() && links.isEmpty();
+    }
+
+    /** Whether a client or service of any node is among the subscribers. */
+    boolean hasClients() {
+        return plain.size() > 0 || peers.length > 0 || groups.length > 0;
+    }
+
+    /** Whether this is one of the {@link #peers}. */
+    boolean hasClientsAt(NextHop next) {
+        for (Peer peer : peers) {
+            if (peer.equals(next)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a queue group has members on any node or behind any link. */
+    boolean hasGroups() {
+        return groups.length > 0 || !links.groups().isEmpty();
+    }
+
+    /**
+     * The plain subscribers of one pattern, or the members of one of its queue groups.
+     *
+     * @param inMesh the weight of the clients of other nodes
+     */
+    record Members(LocalInterestList local, int inMesh, List<LinkInterest> linked) {
+        static final Members NONE = new Members(LocalInterestList.EMPTY, 0, List.of());
+    }
+
+    /** @param name null for the plain subscribers */
+    Members members(@Nullable Subject name) {
+        List<LinkInterest> linked = new ArrayList<>();
+        for (LinkInterest each : links.all()) {
+            if (Objects.equals(name, each.queueGroup())) {
+                linked.add(each);
+            }
+        }
+        return name == null ? new Members(plain, peers.length, linked) : members(group(name), linked);
+    }
+
+    /** The members of all queue groups, in linear time: a client or a link may be in thousands. */
+    Map<Subject, Members> membersOfGroups() {
+        if (groups.length == 0 && links.isEmpty()) {
+            return Map.of();
+        }
+        Map<Subject, Members> all = new LinkedHashMap<>();
+        links.groups().forEach((name, linked) -> all.put(name, members(null, linked)));
+        for (GroupInterest group : groups) {
+            all.put(group.name(), members(group, links.groups().getOrDefault(group.name(), List.of())));
+        }
+        return all;
+    }
+
+    private static Members members(@Nullable GroupInterest group, List<LinkInterest> linked) {
+        return group == null
+                ? new Members(LocalInterestList.EMPTY, 0, linked)
+                : new Members(group.members(), group.peerMembers(), linked);
     }
 
     @Nullable
@@ -84,7 +163,7 @@ final class Interests {
     Interests withLocal(LocalInterest local) {
         Subject name = local.queueGroup();
         if (name == null) {
-            return new Interests(plain.with(local), peers, groups, remote);
+            return new Interests(plain.with(local), peers, groups, remote, links);
         }
         GroupInterest group = group(name);
         return withGroup(group == null ? GroupInterest.of(name, local) : group.withMember(local));
@@ -93,7 +172,7 @@ final class Interests {
     Interests withoutLocal(LocalInterest local) {
         Subject name = local.queueGroup();
         if (name == null) {
-            return orNone(new Interests(plain.without(local), peers, groups, remote));
+            return orNone(new Interests(plain.without(local), peers, groups, remote, links));
         }
         GroupInterest group = group(name);
         return group == null ? this : withGroup(group.withoutMember(local));
@@ -110,7 +189,12 @@ final class Interests {
         for (RemoteInterest interest : all) {
             count += interest.isAt(changed.peer(), changed.queueGroup()) ? interest.count() : 0;
         }
-        return new Interests(plain, peers, groups, all).withPeer(changed.peer(), changed.queueGroup(), count);
+        return new Interests(plain, peers, groups, all, links).withPeer(changed.peer(), changed.queueGroup(), count);
+    }
+
+    Interests withLink(LinkInterest changed) {
+        LinkInterests all = links.with(changed);
+        return all.equals(links) ? this : orNone(new Interests(plain, peers, groups, remote, all));
     }
 
     private Interests withPeer(Peer peer, @Nullable Subject name, int count) {
@@ -123,21 +207,22 @@ final class Interests {
             return this;
         }
         Peer[] changed = known ? CopyOnWriteArrays.without(peers, peer) : CopyOnWriteArrays.with(peers, peer);
-        return orNone(new Interests(plain, changed, groups, remote));
+        return orNone(new Interests(plain, changed, groups, remote, links));
     }
 
     Interests withoutPeer(Peer peer) {
         RemoteInterest[] others = Arrays.stream(remote)
                 .filter(interest -> !interest.peer().equals(peer))
                 .toArray(RemoteInterest[]::new);
-        if (others.length == remote.length) {
+        LinkInterests otherLinks = links.without(peer);
+        if (others.length == remote.length && otherLinks.equals(links)) {
             return this;
         }
-        Interests result = new Interests(plain, peers, groups, others).withPeer(peer, null, 0);
+        Interests result = new Interests(plain, peers, groups, others, otherLinks).withPeer(peer, null, 0);
         for (GroupInterest group : groups) {
             result = result.withGroup(group.withPeer(peer, 0));
         }
-        return result;
+        return orNone(result);
     }
 
     /** Replaces the group with that name; an empty group is removed. */
@@ -148,7 +233,7 @@ final class Interests {
         }
         GroupInterest[] others = present == null ? groups : CopyOnWriteArrays.without(groups, present);
         return orNone(new Interests(
-                plain, peers, changed.isEmpty() ? others : CopyOnWriteArrays.with(others, changed), remote));
+                plain, peers, changed.isEmpty() ? others : CopyOnWriteArrays.with(others, changed), remote, links));
     }
 
     private static Interests orNone(Interests interests) {

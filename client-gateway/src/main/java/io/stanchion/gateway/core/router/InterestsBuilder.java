@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.LinkInterests;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,10 +38,12 @@ final class InterestsBuilder {
 
     private Interests merge() {
         LocalInterestList plain = LocalInterestList.EMPTY;
+        LinkInterests links = LinkInterests.NONE;
         List<Peer> peers = new ArrayList<>();
         Map<Subject, GroupInterest> groups = new LinkedHashMap<>(); // a client may be in thousands
         for (Interests interests : all) {
             plain = plain.and(interests.plain());
+            links = links.and(interests.links());
             for (Peer peer : interests.peers()) {
                 if (!peers.contains(peer)) {
                     peers.add(peer);
@@ -51,6 +54,6 @@ final class InterestsBuilder {
             }
         }
         return new Interests(
-                plain, peers.toArray(Interests.NO_PEERS), groups.values().toArray(Interests.NO_GROUPS));
+                plain, peers.toArray(Interests.NO_PEERS), groups.values().toArray(Interests.NO_GROUPS), links);
     }
 }

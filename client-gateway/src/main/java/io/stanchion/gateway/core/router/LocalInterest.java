@@ -21,6 +21,7 @@ final class LocalInterest implements Interest {
     private final @Nullable Subject queueGroup;
     private final Scope scope;
     private final Login login;
+    private final long sinceNanos;
     private final AtomicReference<Subscriber> subscriber;
     private final Consumer<LocalInterest> onClose;
 
@@ -29,12 +30,14 @@ final class LocalInterest implements Interest {
             @Nullable Subject queueGroup,
             Scope scope,
             Subscriber subscriber,
+            long sinceNanos,
             Consumer<LocalInterest> onClose) {
         this.pattern = pattern;
         this.queueGroup = queueGroup;
         this.scope = scope;
         this.login = subscriber.login();
         this.subscriber = new AtomicReference<>(subscriber);
+        this.sinceNanos = sinceNanos;
         this.onClose = onClose;
     }
 
@@ -54,6 +57,10 @@ final class LocalInterest implements Interest {
     /** The login at the time of the subscribe, as other nodes know it. */
     Login login() {
         return login;
+    }
+
+    long sinceNanos() {
+        return sinceNanos;
     }
 
     Subscriber subscriber() {

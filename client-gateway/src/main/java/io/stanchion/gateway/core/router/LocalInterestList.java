@@ -2,6 +2,7 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.proto.Recipient;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,18 +12,24 @@ import org.jspecify.annotations.Nullable;
  * subscribe copied the whole list, an event loop would be busy for minutes.
  */
 final class LocalInterestList {
-    static final LocalInterestList EMPTY = new LocalInterestList(new LocalInterest[0][], 0, false);
+    static final LocalInterestList EMPTY = new LocalInterestList(new LocalInterest[0][], 0, 0, 0);
 
     static final int CHUNK_LENGTH = 256;
 
     private final LocalInterest[][] chunks;
     private final int size;
-    private final boolean service;
 
-    private LocalInterestList(LocalInterest[][] chunks, int size, boolean service) {
+    /** The number of subscriptions with {@link Scope#SERVICE}. */
+    private final int services;
+
+    /** The number of subscriptions with any scope but {@link Scope#CLUSTER}. */
+    private final int nodeOnly;
+
+    private LocalInterestList(LocalInterest[][] chunks, int size, int services, int nodeOnly) {
         this.chunks = chunks;
         this.size = size;
-        this.service = service;
+        this.services = services;
+        this.nodeOnly = nodeOnly;
     }
 
     /** None of them is empty. */
@@ -36,7 +43,21 @@ final class LocalInterestList {
 
     /** Whether a service of this node is among the subscribers. */
     boolean hasService() {
-        return service;
+        return services > 0;
+    }
+
+    /** The number of subscriptions with a wanted scope. */
+    int count(Predicate<Scope> isWanted) {
+        if (nodeOnly == 0) {
+            return isWanted.test(Scope.CLUSTER) ? size : 0;
+        }
+        int count = 0;
+        for (LocalInterest[] chunk : chunks) {
+            for (LocalInterest local : chunk) {
+                count += isWanted.test(local.scope()) ? 1 : 0;
+            }
+        }
+        return count;
     }
 
     LocalInterest get(int index) {
@@ -49,13 +70,11 @@ final class LocalInterestList {
     }
 
     LocalInterestList with(LocalInterest added) {
-        boolean hasService = service || added.scope() == Scope.SERVICE;
         int last = chunks.length - 1;
         if (last < 0 || chunks[last].length == CHUNK_LENGTH) {
-            return new LocalInterestList(
-                    CopyOnWriteArrays.with(chunks, new LocalInterest[] {added}), size + 1, hasService);
+            return changed(CopyOnWriteArrays.with(chunks, new LocalInterest[] {added}), added.scope(), 1);
         }
-        return new LocalInterestList(replaced(last, CopyOnWriteArrays.with(chunks[last], added)), size + 1, hasService);
+        return changed(replaced(last, CopyOnWriteArrays.with(chunks[last], added)), added.scope(), 1);
     }
 
     /** The list itself if it does not have this subscription. */
@@ -65,7 +84,7 @@ final class LocalInterestList {
             if (rest != chunks[i]) {
                 LocalInterest[][] others =
                         rest.length == 0 ? CopyOnWriteArrays.without(chunks, chunks[i]) : replaced(i, rest);
-                return new LocalInterestList(others, size - 1, service && anyService(others));
+                return changed(others, removed.scope(), -1);
             }
         }
         return this;
@@ -77,15 +96,12 @@ final class LocalInterestList {
         return copy;
     }
 
-    private static boolean anyService(LocalInterest[][] chunks) {
-        for (LocalInterest[] chunk : chunks) {
-            for (LocalInterest local : chunk) {
-                if (local.scope() == Scope.SERVICE) {
-                    return true;
-                }
-            }
-        }
-        return false;
+    private LocalInterestList changed(LocalInterest[][] changed, Scope scope, int by) {
+        return new LocalInterestList(
+                changed,
+                size + by,
+                services + (scope == Scope.SERVICE ? by : 0),
+                nodeOnly + (scope == Scope.CLUSTER ? 0 : by));
     }
 
     LocalInterestList and(LocalInterestList others) {
@@ -93,7 +109,10 @@ final class LocalInterestList {
             return size == 0 ? others : this;
         }
         return new LocalInterestList(
-                CopyOnWriteArrays.joined(chunks, others.chunks), size + others.size, service || others.service);
+                CopyOnWriteArrays.joined(chunks, others.chunks),
+                size + others.size,
+                services + others.services,
+                nodeOnly + others.nodeOnly);
     }
 
     /** The first subscriber that gets messages for this recipient, or the first of all without one; null if there is none. */

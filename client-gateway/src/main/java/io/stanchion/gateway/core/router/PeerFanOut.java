@@ -2,6 +2,7 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.Origin;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +34,7 @@ final class PeerFanOut {
     /** Returns whether there was any peer to forward to. */
     boolean forward(Message message) {
         for (int i = 0; i < peers.length; i++) {
-            peers[i].forward(message, i < groupsOfPeers.size() ? groupsOfPeers.get(i) : List.of());
+            peers[i].forward(message, i < groupsOfPeers.size() ? groupsOfPeers.get(i) : List.of(), Origin.LOCAL);
         }
         return peers.length > 0;
     }

@@ -5,26 +5,33 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.gateway.core.forwarding.NextHop;
+import io.stanchion.gateway.core.forwarding.Origin;
+import io.stanchion.gateway.core.forwarding.ReplyPrefix;
+import io.stanchion.gateway.core.forwarding.ServiceMode;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches a message and delivers it: directly to the subscribers of this node, and through a {@link Peer} to those of other nodes.
- * Thread-safe; never blocks.
+ * Matches a message and delivers it: directly to the subscribers of this node, through a {@link Peer} to those of other nodes, and
+ * through a {@link RouterLink} to those of other NATS servers. Thread-safe; publishing never blocks.
  *
  * <p>After the first delivery of a new leader, deliveries of earlier terms are dropped (fencing). Such a delivery was delayed in transit,
  * or comes from a node that has not yet noticed its loss of leadership. The new leader redelivers the message if it is still
@@ -32,12 +39,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Router implements MessageBus {
     /** The clients of the account are announced like members of a queue group. No client can publish there, or join the group. */
-    private static final Subject CLIENTS = Subject.of("_GR_.clients");
+    static final Subject CLIENTS = Subject.of("_GR_.clients");
 
     private static final Subject CLIENTS_GROUP = Subject.of("_sys_");
 
-    private final AtomicReference<InterestTrie> trie = new AtomicReference<>(InterestTrie.EMPTY);
-    private final InterestPropagator interestPropagator = new InterestPropagator();
+    private final InterestTable table;
+    private final RoutedReplies replies;
+    private final LongSupplier nanoTime;
+    private final Consumer<LocalInterest> onClosed;
 
     /** Maps the same subject of two accounts to different slots of a {@link MatchCache}. */
     private final long salt = ThreadLocalRandom.current().nextLong();
@@ -48,20 +57,25 @@ public final class Router implements MessageBus {
     /** By Raft group. */
     private final ConcurrentMap<Integer, Long> latestTerms = new ConcurrentHashMap<>();
 
-    /** The {@link SubscriptionCost} of the interest of each peer. */
-    private final ConcurrentMap<Peer, Long> peerBytes = new ConcurrentHashMap<>();
-
-    private final LongConsumer onPeerBytes;
-
     private volatile StreamingGuard streaming = StreamingGuard.NONE;
+    private volatile boolean sharesRequests;
 
     public Router() {
-        this(bytes -> {});
+        this(
+                bytes -> {},
+                new Charge(ClientMemory.forEvictableEntries(), ClientMemory.Owner.of("", "", 0)),
+                System::nanoTime);
     }
 
-    /** @param onPeerBytes called with the change in the memory that the interest of peers uses */
-    public Router(LongConsumer onPeerBytes) {
-        this.onPeerBytes = onPeerBytes;
+    /**
+     * @param onPeerBytes called with the change in the memory that the interest of peers uses
+     * @param replyMemory for the prefixes of routed replies
+     */
+    public Router(LongConsumer onPeerBytes, Charge replyMemory, LongSupplier nanoTime) {
+        this.table = new InterestTable(onPeerBytes);
+        this.replies = new RoutedReplies(table, replyMemory, nanoTime);
+        this.nanoTime = nanoTime;
+        this.onClosed = table::remove;
     }
 
     private record Match(Subject subject, long generation, Interests found) {}
@@ -72,16 +86,15 @@ public final class Router implements MessageBus {
         if (!pattern.isPattern()) {
             throw new IllegalArgumentException("not a pattern: " + pattern);
         }
-        LocalInterest interest = new LocalInterest(pattern, queueGroup, scope, subscriber, this::onClosed);
-        trie.updateAndGet(old -> old.with(pattern, interests -> interests.withLocal(interest)));
-        interestPropagator.onSubscribed(interest);
+        LocalInterest interest = new LocalInterest(pattern, queueGroup, scope, subscriber, nanoTime(), onClosed);
+        table.add(interest);
         return interest;
     }
 
     /**
-     * Delivers to every matching plain subscriber, and to one member of every matching queue group, in the whole cluster.
+     * Delivers to every matching plain subscriber, and to one member of every matching queue group, in the whole cluster and behind its links.
      *
-     * @return false if there is no subscriber on any node
+     * @return false if there is no subscriber on any node or behind any link
      */
     @Override
     public boolean publish(Message message) {
@@ -94,28 +107,17 @@ public final class Router implements MessageBus {
             return;
         }
         Interests found = match(page.subject());
-        if (found.groups().length > 0) { // each message goes to one member
+        if (found.hasGroups()) { // each message goes to one member
             page.forEach(message -> publish(message, found));
-            return;
-        }
-        deliver(page, found);
-        for (Peer peer : found.peers()) {
-            peer.forward(page);
+        } else {
+            LinkDelivery.deliver(page, Origin.LOCAL, found);
         }
     }
 
-    /** Delivers messages that a peer has routed here to plain subscribers. Never forwarded. */
+    /** Delivers messages that a peer has routed here to the plain subscribers of this node and of its leaf nodes. */
     public void deliverFromPeer(MessagePage page) {
         if (isInTime(page.term())) {
-            deliver(page, match(page.subject()));
-        }
-    }
-
-    private static void deliver(MessagePage page, Interests interests) {
-        for (LocalInterest[] chunk : interests.plain().chunks()) {
-            for (LocalInterest local : chunk) {
-                local.deliver(page);
-            }
+            LinkDelivery.deliver(page, Origin.MESH, match(page.subject()));
         }
     }
 
@@ -138,23 +140,85 @@ public final class Router implements MessageBus {
         return publish(message, match.interests());
     }
 
-    /** Delivers a message that a peer has routed here: plain subscribers, and one member of each named group. Never forwarded. */
-    public void deliverFromPeer(Message message, List<Subject> queueGroups) {
-        if (!isInTime(message.term())) {
+    private boolean publish(Message message, Interests interests) {
+        if (replies.isRemembering() && replies.tryAnswer(message)) {
+            return true;
+        }
+        return (interests.links().isEmpty() && !sharesRequests)
+                ? ClusterDelivery.deliver(message, interests)
+                : deliver(message, interests, null, Origin.LOCAL, ServiceMode.SERVED);
+    }
+
+    /**
+     * Delivers a message that a peer has routed here to the subscribers of this node and of its leaf nodes: to the plain ones, and to one
+     * member of each named group.
+     *
+     * @param origin a relayed one
+     */
+    public void deliverFromPeer(Message message, List<Subject> queueGroups, Origin origin) {
+        if (isInTime(message.term())) {
+            receive(message, trie().match(message.subject()), queueGroups, origin, ServiceMode.OFF);
+        }
+    }
+
+    /** Delivers a message of a peer or a link. */
+    void receive(Message message, Interests interests, List<Subject> queueGroups, Origin origin, ServiceMode services) {
+        if (!ReplyPrefix.isIn(message.subject())) {
+            deliver(message, interests, queueGroups, origin, services);
             return;
         }
-        Interests interests = trie().match(message.subject());
-        for (LocalInterest[] chunk : interests.plain().chunks()) {
-            for (LocalInterest local : chunk) {
-                deliverInCluster(message, local);
-            }
+        Message reply = replies.receive(message, origin);
+        if (reply != null && !ReplyPrefix.isReserved(reply.subject())) {
+            deliver(reply, trie().match(reply.subject()), null, origin.republished(), ServiceMode.OFF);
         }
-        for (Subject name : queueGroups) {
-            GroupInterest group = interests.group(name);
-            if (group != null) {
-                deliverToOneInCluster(message, group.members());
-            }
+    }
+
+    /** @param queueGroups null for all */
+    private boolean deliver(
+            Message message,
+            Interests interests,
+            @Nullable List<Subject> queueGroups,
+            Origin origin,
+            ServiceMode services) {
+        LinkDelivery delivery = new LinkDelivery(message, origin, interests);
+        if (services == ServiceMode.SERVED) {
+            delivery.includeServices();
         }
+        if (interests.hasService() && message.sender() != null && !sharesRequests) {
+            delivery.excludeLinks(); // another streaming server with the same cluster ID would store the message, too
+        } else if (sharesRequests && needsChannelCheck(message)) {
+            delivery.keepOnNode(); // another partition would apply the rights of the link
+        }
+        Subject reply = message.reply();
+        if (reply != null && ReplyPrefix.isIn(reply) && interests.hasClients()) {
+            delivery.showSubscribers(replies.forSubscribers(message, reply, origin));
+        }
+        return delivery.run(queueGroups);
+    }
+
+    private boolean needsChannelCheck(Message message) {
+        Sender sender = message.sender();
+        return sender != null && sender.permissions().channels() != null && streaming.isRequest(message.subject());
+    }
+
+    /** From now on, requests to the streaming service of this node also go to links. Partitions need this: each must see every request. */
+    public void shareRequestsWithLinks() {
+        sharesRequests = true;
+    }
+
+    /**
+     * Makes this node a server of a super-cluster: its requests to other clusters carry this prefix while their reply subject is new, and
+     * answers with the prefix are published here.
+     *
+     * @param prefix see {@link ReplyPrefix#of}
+     */
+    public void acceptRoutedReplies(Subject prefix) {
+        replies.accept(prefix);
+    }
+
+    /** Releases the memory of the reply prefixes that are no longer used. To be called periodically. */
+    public void removeExpiredReplies() {
+        replies.removeExpired();
     }
 
     /** Called for a new leader. Deliveries of earlier terms are dropped from now on. */
@@ -171,9 +235,14 @@ public final class Router implements MessageBus {
                 || latestTerms.merge(term.group(), term.number(), Math::max) == term.number();
     }
 
-    /** Whether this literal subject has a subscriber on any known node. */
+    /** Whether this literal subject has a subscriber on any known node or behind any link. */
     public boolean hasInterest(Subject subject) {
         return !trie().match(subject).isEmpty();
+    }
+
+    /** Whether a link of this node or of another node has announced exactly this pattern. */
+    public boolean isAnnouncedByLink(Subject pattern) {
+        return !trie().at(pattern).links().isEmpty();
     }
 
     public StreamingGuard streaming() {
@@ -190,67 +259,26 @@ public final class Router implements MessageBus {
      * The destination to which a message with this literal subject would be sent now: a subscription of this node, otherwise the connection
      * to a peer. Compare two results by identity: if they differ, the subscriber has moved or its node was reconnected, and messages in
      * flight may be lost. A subscription to exactly this subject takes precedence over subscriptions with wildcards. So a monitoring tool
-     * that subscribes to {@code >} is not mistaken for the subscriber.
+     * that subscribes to {@code >} is not mistaken for the subscriber. Behind a link, each announcement is a destination of its own.
      *
      * @return null if there is no subscriber
      */
     @Override
     public @Nullable Object destination(Subject subject, @Nullable Recipient recipient) {
-        InterestTrie known = trie();
-        Object found = firstPlain(List.of(known.exactly(subject)), recipient);
-        if (found == null) {
-            List<Interests> matching = known.matchByPattern(subject);
-            found = firstPlain(matching, recipient);
-            if (found == null) {
-                return firstGroup(matching, recipient);
-            }
-        }
-        return found instanceof Peer peer ? peer.path() : found;
+        return Destinations.find(trie(), subject, recipient);
     }
 
-    /** A {@link LocalInterest}, or else a {@link Peer}. */
-    private static @Nullable Object firstPlain(List<Interests> patterns, @Nullable Recipient recipient) {
-        Peer peer = null;
-        for (Interests interests : patterns) {
-            LocalInterest local = interests.plain().firstFor(recipient);
-            if (local != null) {
-                return local;
-            }
-            for (RemoteInterest remote : interests.remote()) {
-                if (peer == null && remote.queueGroup() == null && remote.receivesFor(recipient)) {
-                    peer = remote.peer();
-                }
-            }
-        }
-        return peer;
-    }
-
-    /** The name of a queue group. It stays the same object while the group has members. */
-    private static @Nullable Subject firstGroup(List<Interests> patterns, @Nullable Recipient recipient) {
-        for (Interests interests : patterns) {
-            for (GroupInterest group : interests.groups()) {
-                if (group.members().firstFor(recipient) != null) {
-                    return group.name();
-                }
-            }
-            for (RemoteInterest remote : interests.remote()) {
-                Subject name = remote.queueGroup();
-                if (name != null && remote.receivesFor(recipient)) {
-                    return Objects.requireNonNull(interests.group(name)).name();
-                }
-            }
-        }
-        return null;
-    }
-
-    /** Whether more than one node has a subscriber to exactly this subject. */
+    /** Whether more than one node has a subscriber to exactly this subject. Each link counts as a node. */
     public boolean isOnSeveralNodes(Subject subject) {
         Interests interests = trie().exactly(subject);
-        return Math.min(1, interests.plain().size()) + interests.peers().length > 1;
+        return Math.min(1, interests.plain().size())
+                        + interests.peers().length
+                        + interests.links().plain().size()
+                > 1;
     }
 
     /**
-     * The ID of the node that has a subscriber of this literal subject; null if there is none.
+     * The ID of the node whose client subscribes to this literal subject; null if there is none.
      *
      * @param self the ID of this node
      */
@@ -263,7 +291,7 @@ public final class Router implements MessageBus {
     }
 
     /**
-     * Whether a publisher may send another page to the destination, see {@link Subscriber#isWritable} and {@link Peer.Path#isWritable}.
+     * Whether a publisher may send another page to the destination, see {@link Subscriber#isWritable} and {@link NextHop.Path#isWritable}.
      *
      * @param destination a result of {@link #destination}
      */
@@ -272,7 +300,7 @@ public final class Router implements MessageBus {
         if (destination instanceof LocalInterest local) {
             return local.subscriber().isWritable();
         }
-        return !(destination instanceof Peer.Path path) || path.isWritable();
+        return !(destination instanceof NextHop.Path path) || path.isWritable();
     }
 
     @Override
@@ -301,36 +329,34 @@ public final class Router implements MessageBus {
 
     /** Sets the number of subscriptions that one user has to a pattern at a peer; 0 removes them. An invalid pattern is ignored. */
     public void onPeerInterest(Peer peer, Subject pattern, @Nullable Subject queueGroup, Login login, int count) {
-        if (!pattern.isPattern()) {
-            return;
+        if (pattern.isPattern()) {
+            table.set(pattern, new RemoteInterest(peer, queueGroup, login, Math.max(count, 0)));
         }
-        RemoteInterest changed = new RemoteInterest(peer, queueGroup, login, Math.max(count, 0));
-        InterestTrie before = trie.getAndUpdate(old -> old.with(pattern, interests -> interests.withRemote(changed)));
-        boolean isInterested = count > 0;
-        if ((before.at(pattern).find(changed) != null) != isInterested) {
-            long bytes = (isInterested ? 1 : -1) * SubscriptionCost.remote(pattern, queueGroup, login);
-            peerBytes.merge(peer, bytes, Long::sum);
-            onPeerBytes.accept(bytes);
+    }
+
+    /** Sets interest that a peer has announced for its clients, or for the link that the relayed origin names. */
+    public void onPeerInterest(
+            Peer peer, Subject pattern, @Nullable Subject queueGroup, Login login, Origin origin, int count) {
+        if (origin.isClient()) {
+            onPeerInterest(peer, pattern, queueGroup, login, count);
+        } else if (pattern.isPattern()) {
+            table.set(pattern, new LinkInterest(peer, origin, queueGroup, login, count, nanoTime()));
         }
     }
 
     /** Forgets all interest of a peer. */
     public void onPeerGone(Peer peer) {
-        trie.updateAndGet(old -> old.withoutPeer(peer));
-        Long bytes = peerBytes.remove(peer);
-        if (bytes != null) {
-            onPeerBytes.accept(-bytes);
-        }
+        table.remove(peer);
     }
 
-    /** Calls the listener for all existing subscriptions with scope CLUSTER before this method returns, and then for every change. */
+    /** Calls the listener for all interest that other nodes can reach here before this method returns, and then for every change. */
     public AutoCloseable listen(InterestListener listener) {
-        return interestPropagator.listen(listener);
+        return table.listen(listener);
     }
 
     /** Announces to the other nodes how many clients of the account this node has. */
     public void announceClients(IntSupplier count) {
-        interestPropagator.propagate(CLIENTS, CLIENTS_GROUP, count);
+        table.announceToMesh(CLIENTS, CLIENTS_GROUP, count);
     }
 
     /** How many clients of the account the other nodes have announced. */
@@ -344,71 +370,18 @@ public final class Router implements MessageBus {
     }
 
     InterestTrie trie() {
-        return Objects.requireNonNull(trie.get());
+        return table.trie();
     }
 
-    private void onClosed(LocalInterest interest) {
-        trie.updateAndGet(old -> old.with(interest.pattern(), interests -> interests.withoutLocal(interest)));
-        interestPropagator.onClosed(interest);
+    InterestTable table() {
+        return table;
     }
 
-    private static boolean publish(Message message, Interests interests) {
-        boolean taken = false;
-        for (LocalInterest[] chunk : interests.plain().chunks()) {
-            for (LocalInterest local : chunk) {
-                taken |= local.deliver(message);
-            }
-        }
-        if (interests.groups().length > 0) {
-            return publishToGroups(message, interests) || taken;
-        }
-        for (Peer peer : interests.peers()) {
-            peer.forward(message, List.of());
-            taken = true;
-        }
-        return taken;
+    RoutedReplies replies() {
+        return replies;
     }
 
-    private static boolean publishToGroups(Message message, Interests interests) {
-        PeerFanOut copies = new PeerFanOut(interests.peers());
-        boolean taken = false;
-        for (GroupInterest group : interests.groups()) {
-            taken |= publishToGroup(message, group, copies);
-        }
-        return copies.forward(message) || taken;
-    }
-
-    /** Tries members until one accepts. A peer always accepts, so no member after the first peer is tried. */
-    private static boolean publishToGroup(Message message, GroupInterest group, PeerFanOut copies) {
-        LocalInterestList members = group.members();
-        int position = ThreadLocalRandom.current().nextInt(group.destinations());
-        for (int i = position; i < members.size(); i++) {
-            if (members.get(i).deliver(message)) {
-                return true;
-            }
-        }
-        if (group.hasPeers()) {
-            copies.add(group.peerAt(Math.max(position, members.size())), group.name());
-            return true;
-        }
-        for (int i = 0; i < position; i++) {
-            if (members.get(i).deliver(message)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static void deliverToOneInCluster(Message message, LocalInterestList members) {
-        int start = members.size() == 0 ? 0 : ThreadLocalRandom.current().nextInt(members.size());
-        for (int i = 0; i < members.size(); i++) {
-            if (deliverInCluster(message, members.get((start + i) % members.size()))) {
-                return;
-            }
-        }
-    }
-
-    private static boolean deliverInCluster(Message message, LocalInterest local) {
-        return local.scope() == Scope.CLUSTER && local.deliver(message);
+    long nanoTime() {
+        return nanoTime.getAsLong();
     }
 }

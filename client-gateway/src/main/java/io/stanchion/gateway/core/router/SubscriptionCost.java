@@ -34,6 +34,17 @@ public final class SubscriptionCost {
                         : 0);
     }
 
+    /** For the announcement of a link: on the node that has the link, and on each other node. It takes no more than a client's subscription. */
+    public static long link(Subject pattern, @Nullable Subject group, String spokeCluster, Login login) {
+        return LOCAL_BYTES
+                + inTrie(pattern)
+                + 2
+                        * (pattern.length()
+                                + length(group)
+                                + spokeCluster.length()
+                                + login.user().length());
+    }
+
     private static long inTrie(Subject pattern) {
         return (long) TOKEN_BYTES * pattern.tokenCount() + pattern.length();
     }

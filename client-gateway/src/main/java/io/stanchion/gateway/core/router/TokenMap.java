@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,16 @@ final class TokenMap {
 
     TokenMap without(TrieNode child) {
         return without(child, 0);
+    }
+
+    void forEach(Consumer<TrieNode> visitor) {
+        for (Object slot : slots) {
+            if (slot instanceof TokenMap map) {
+                map.forEach(visitor);
+            } else {
+                visitor.accept((TrieNode) slot);
+            }
+        }
     }
 
     /** Applies the function to each child; children that become empty are removed. */

@@ -1,4 +1,4 @@
-/** Matches subjects against subscriptions, and passes messages to local subscribers and to peers. */
+/** Matches subjects against subscriptions, and passes messages to local subscribers, to peers and to links. */
 @NullMarked
 package io.stanchion.gateway.core.router;
 

@@ -35,10 +35,11 @@ public record AccountJwt(
     private static final String USER_SCOPE = "user_scope";
 
     /** Negative values mean no limit. */
-    record Limits(long connections, long subscriptions, long payloadBytes, boolean refuseBearers) {
+    record Limits(long connections, long leafLinks, long subscriptions, long payloadBytes, boolean refuseBearers) {
         private static Limits read(ClaimFields fields) throws JwtException {
             return new Limits(
                     fields.number("conn", 0),
+                    fields.number("leaf", 0),
                     fields.number("subs", 0),
                     fields.number("payload", 0),
                     fields.flag("disallow_bearer"));

@@ -141,7 +141,7 @@ public final class JwtAuthenticator implements JwtVerifier {
                         account.head().subject()),
                 identityOf(user, userPermissions),
                 Collections.min(List.of(end, user.expiry(), account.head().expiry())),
-                limits(userPermissions, account.limits()),
+                limits(userPermissions, account.limits(), proof.type()),
                 proof);
     }
 
@@ -229,9 +229,9 @@ public final class JwtAuthenticator implements JwtVerifier {
         return SubjectTemplate.fill(scope.get(), user.head(), account.head());
     }
 
-    private static JwtPrincipal.Limits limits(UserPermissions user, AccountJwt.Limits account) {
+    private static JwtPrincipal.Limits limits(UserPermissions user, AccountJwt.Limits account, ConnectionType type) {
         return new JwtPrincipal.Limits(
-                account.connections(),
+                type == ConnectionType.LEAFNODE ? account.leafLinks() : account.connections(),
                 lower(user.subscriptionsMax(), account.subscriptions()),
                 lower(user.payloadMaxBytes(), account.payloadBytes()));
     }

@@ -174,6 +174,14 @@ public final class ServerTls {
         return engine;
     }
 
+    /** For one connection, as a client that has the certificate of this server, and trusts the same authorities. */
+    public SSLEngine newClientEngine(String host, int port) {
+        SSLEngine engine = context.createSSLEngine(host, port);
+        engine.setSSLParameters(parameters);
+        engine.setUseClientMode(true);
+        return engine;
+    }
+
     /** Begins TLS as a client that has the certificate of this server, and trusts the same authorities. */
     public Socket connect(Socket connected) throws IOException {
         return context.getSocketFactory()
@@ -191,6 +199,11 @@ public final class ServerTls {
         if (chain.length > 0 && authorities != null) {
             authorities.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
         }
+        checkPinned(chain);
+    }
+
+    /** @throws CertificateException if there are pinned certificates, and the chain does not begin with one of them */
+    public void checkPinned(X509Certificate[] chain) throws CertificateException {
         Set<String> pinned = settings.pinnedKeys();
         if (!pinned.isEmpty() && (chain.length == 0 || !pinned.contains(fingerprint(chain[0])))) {
             throw new CertificateException("the certificate is not among tls.pinned_certs");

@@ -71,6 +71,11 @@ public final class PatternSet {
         return new PatternSet(other.all.stream().flatMap(this::commonWith));
     }
 
+    /** The patterns of this set that the other one does not cover. */
+    public PatternSet notCoveredBy(PatternSet other) {
+        return new PatternSet(all.stream().filter(each -> !other.covers(each)));
+    }
+
     private Stream<Subject> commonWith(Subject pattern) {
         if (covers(pattern)) {
             return Stream.of(pattern);

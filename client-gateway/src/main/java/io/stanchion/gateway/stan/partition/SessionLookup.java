@@ -51,7 +51,7 @@ final class SessionLookup {
     /** @param opener opens the sessions that are found */
     Interest start(Subscriber opener) {
         connects = opener;
-        Interest questions = bus.subscribe(subject, null, Scope.SERVICE, this::onQuestion);
+        Interest questions = bus.subscribe(subject, null, Scope.NODE, this::onQuestion);
         return () -> {
             connects = null;
             questions.close();

@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.AccountRules.Limits;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.SubscriptionCost;
 import io.stanchion.proto.Login;
@@ -33,7 +34,7 @@ class AccountTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups) {
+        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
             throw new AssertionError("nobody publishes");
         }
 
@@ -47,7 +48,7 @@ class AccountTest {
     @BeforeEach
     void connect() {
         var unused = here.router()
-                .listen((pattern, group, login, count) ->
+                .listen((pattern, group, login, origin, count) ->
                         there.router().onPeerInterest(a, pattern, group, login, count));
     }
 

@@ -11,7 +11,7 @@ import java.util.Random;
 
 class LocalInterestListTest {
     private static LocalInterest interest(Scope scope) {
-        return new LocalInterest(Subject.of("a"), null, scope, message -> true, closed -> {});
+        return new LocalInterest(Subject.of("a"), null, scope, message -> true, 0, closed -> {});
     }
 
     private static List<LocalInterest> content(LocalInterestList list) {

@@ -14,6 +14,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.nio.charset.StandardCharsets;
@@ -142,12 +143,12 @@ class RouterTest {
         subscribe("inbox", null, message -> received.add(number(message.term())));
 
         router.publish(delivery(3));
-        router.deliverFromPeer(delivery(4), List.of());
-        router.deliverFromPeer(delivery(3), List.of()); // came by a slow way
+        router.deliverFromPeer(delivery(4), List.of(), Origin.MESH);
+        router.deliverFromPeer(delivery(3), List.of(), Origin.MESH); // came by a slow way
         router.publish(delivery(3)); // this node did not know yet that it had lost leadership
         router.publish(message("inbox"));
         router.publish(delivery(5));
-        router.deliverFromPeer(delivery(4), List.of());
+        router.deliverFromPeer(delivery(4), List.of(), Origin.MESH);
 
         assertThat(received).containsExactly(3L, 4L, 0L, 5L);
     }
@@ -162,7 +163,7 @@ class RouterTest {
         router.onPeerInterest(peer, Subject.of(">"), null, Login.ANONYMOUS, 1);
         router.onPeerInterest(peer, Subject.of("a"), Subject.of("q"), Login.ANONYMOUS, 1);
 
-        router.deliverFromPeer(message("a"), List.of(Subject.of("q"), Subject.of("unknown")));
+        router.deliverFromPeer(message("a"), List.of(Subject.of("q"), Subject.of("unknown")), Origin.MESH);
 
         assertThat(received).containsExactlyInAnyOrder("plain", "q");
         assertThat(peer.groups).isEmpty();
@@ -175,7 +176,7 @@ class RouterTest {
         router.subscribe(Subject.of("_STAN.>"), null, Scope.SERVICE, message -> received.add("service"));
         router.subscribe(Subject.of("_STAN.>"), Subject.of("q"), Scope.SERVICE, message -> received.add("group"));
 
-        router.deliverFromPeer(message("_STAN.pub"), List.of(Subject.of("q")));
+        router.deliverFromPeer(message("_STAN.pub"), List.of(Subject.of("q")), Origin.MESH);
         assertThat(received).isEmpty();
         assertThat(announced).isEmpty();
 
@@ -281,7 +282,7 @@ class RouterTest {
 
     private List<String> announcements() {
         List<String> announced = new ArrayList<>();
-        router.listen((pattern, group, login, count) -> announced.add(pattern + " " + group + " " + count));
+        router.listen((pattern, group, login, origin, count) -> announced.add(pattern + " " + group + " " + count));
         return announced;
     }
 
@@ -411,7 +412,7 @@ class RouterTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups) {
+        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
             groups.add(queueGroups);
         }
 

@@ -9,6 +9,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeConfig.EffectiveSetting;
 import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.ReloadScope;
+import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.server.HeapRequirement;
 import io.stanchion.node.server.StanchionNode;
 import java.io.IOException;
@@ -61,8 +62,10 @@ final class ConfigReloader {
             next = source.load();
             refuseLoginsBesideOpenPeerPort(next);
             HeapRequirement.check(next);
-            refuseSwitchOfPartitioning(next);
             Set<String> changed = changed(next);
+            refuseRestartOfLinks(changed, next);
+            refuseSwitchOfPartitioning(next);
+            next.links().checkFiles();
             Set<ReloadScope> reached = EnumSet.noneOf(ReloadScope.class);
             changed.forEach(key -> reached.add(scopeOf(key, next)));
             // First, because it fails if a certificate is unusable, and then nothing changes.
@@ -80,6 +83,8 @@ final class ConfigReloader {
                     || mayHaveNewCertificate) {
                 node.reconfigureClients(next);
             }
+            node.reconfigureLinks(
+                    next); // always, and after the clients: links use their users and inherit their timeouts
             if (reached.contains(ReloadScope.FILES)) {
                 files.replace(next.files());
             }
@@ -116,10 +121,25 @@ final class ConfigReloader {
         }
     }
 
-    /** The setting changes what the list of channels means, so the list must not be applied without it. */
+    /** The setting changes what the list of channels means, and so does the first link of a partition. */
     private void refuseSwitchOfPartitioning(NodeConfig next) throws IOException {
         if (next.streaming().partitioning() != started.streaming().partitioning()) {
             throw new IOException("streaming.partitioning has changed; restart this node to put that in force");
+        }
+        if (next.streaming().partitioning()
+                && next.links().isOn()
+                && !started.links().isOn()) {
+            throw new IOException("this partition has started without links, so it would not check its channels against"
+                    + " those of other partitions; restart this node to put leafnodes.remotes in force");
+        }
+    }
+
+    /** The file was checked with its own ports. A port that it no longer has would stay open, perhaps without the new logins. */
+    private void refuseRestartOfLinks(Set<String> changed, NodeConfig next) throws IOException {
+        for (String key : changed) {
+            if (Section.isOfLinks(key) && scopeOf(key, next) == ReloadScope.RESTART) {
+                throw new IOException(key + " has changed; restart this node to put that in force");
+            }
         }
     }
 

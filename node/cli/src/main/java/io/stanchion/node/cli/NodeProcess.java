@@ -131,8 +131,7 @@ final class NodeProcess implements NodeSupervisor.Host {
                 System.getProperty("stanchion.jvm.profile", "none"),
                 Runtime.getRuntime().availableProcessors(),
                 Runtime.getRuntime().maxMemory() >> 20);
-        HeapRequirement.warning(config.streaming(), Runtime.getRuntime().maxMemory())
-                .ifPresent(warning -> log.warn("{}", warning));
+        HeapRequirement.warning(config, Runtime.getRuntime().maxMemory()).ifPresent(warning -> log.warn("{}", warning));
         config.report().warnings().forEach(warning -> log.warn("{}", warning));
         config.report().effective().forEach(line -> log.debug("config: {}", line));
         try {

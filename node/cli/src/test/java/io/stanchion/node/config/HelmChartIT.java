@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.link.leaf.LeafConfig;
+import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.testkit.ChildProcess;
@@ -199,6 +202,64 @@ class HelmChartIT {
     }
 
     @Test
+    void shouldLinkToOtherClustersWithoutPasswordsInTheConfigMap() throws Exception {
+        RenderedChart chart = render("""
+                auth: {enabled: true, secret: {name: users}}
+                loadBalancer: {enabled: true, perPod: true, advertise: $(POD_NAME).example.com, sourceRanges: [192.0.2.0/24]}
+                leafnodes: {enabled: true, tls: {secret: {name: leaf-tls}}}
+                gateway:
+                  enabled: true
+                  name: east
+                  loadBalancer: true
+                  authorization: {user: gateway, secret: {name: gateway-login, key: password}}
+                  gateways: [{name: west, urls: ["nats://gateway:hunter2@a:7522", "nats://b:7522"]}]
+                routes:
+                  enabled: true
+                  name: east
+                  tls: {secret: {name: route-tls}, ca: ca.crt}
+                  urls: ["nats://route:hunter2@nats:6222"]
+                networkPolicy: {enabled: true, routes: [{podSelector: {matchLabels: {app: nats}}}]}
+                """);
+
+        NodeConfig config = chart.node();
+        LinksConfig links = config.links();
+        assertThat(config.gateway().serverName()).isEqualTo("east-default-orders-0");
+        assertThat(links.leaf().listener().advertise()).isEqualTo("orders-0.orders-nodes.default.svc:7422");
+        assertThat(links.superCluster().advertise()).isEqualTo("orders-0.example.com:7522");
+        assertThat(links.superCluster().remotes().get(0).urls()).hasSize(2);
+        assertThat(links.routes().routes().get(0).password()).isEqualTo("hunter2");
+        assertThat(chart.only("ConfigMap") + chart.only("StatefulSet")).doesNotContain("hunter2");
+        assertThat(chart.only("StatefulSet")).contains("name: gateway-login", "containerPort: 6224");
+        assertThat(chart.all("Service")).allMatch(service -> service.contains("port: 7522"));
+        assertThat(chart.all("Service"))
+                .filteredOn(service -> service.contains("port: 7422"))
+                .hasSize(2);
+        assertThat(chart.only("NetworkPolicy").replaceAll("\\s+", " "))
+                .contains(
+                        "7522}] from: - ipBlock: cidr: 192.0.2.0/24",
+                        "6224}] from: - podSelector: matchLabels: app: nats")
+                .doesNotContain("7422");
+    }
+
+    @Test
+    void shouldDialAHubWithoutOpeningAPort() throws Exception {
+        RenderedChart chart = render("""
+                leafnodes:
+                  remotes:
+                    - url: tls://hub.example.com
+                      credentials: {secret: {name: hub-login, key: user.creds}}
+                      tls: {secret: {name: hub-tls}, ca: ca.crt}
+                      denyExports: ["private.>"]
+                """);
+
+        LeafConfig leaf = chart.node().links().leaf();
+        assertThat(leaf.listener().isOn()).isFalse();
+        assertThat(leaf.remotes().get(0).denyExports()).containsExactly(Subject.of("private.>"));
+        assertThat(chart.only("StatefulSet")).contains("secretName: hub-login", "secretName: hub-tls");
+        assertThat(chart.all("Service")).noneMatch(service -> service.contains("leafnodes"));
+    }
+
+    @Test
     void shouldGiveThePrometheusOperatorTheAlertsOfTheArchive() throws Exception {
         RenderedChart chart = render("exporter.serviceMonitor.enabled=true,exporter.prometheusRule.enabled=true,"
                 + "exporter.prometheusRule.without={StanchionNodeDown}");
@@ -226,6 +287,9 @@ class HelmChartIT {
             loadBalancer.enabled=true                           | loadBalancer.advertise is missing
             nats.limits.maxPayload=64MB                         | set stan.heap to at least 2048m
             nats.limits.maxPayload=2000000,stan.heap=512m       | set stan.heap to at least 1024m
+            leafnodes.enabled=true,stan.nats.url=nats           | no NATS server to link
+            gateway.enabled=true                                | gateway.name is missing
+            routes.enabled=true,routes.name=a,nats.tls.ca=ca,nats.tls.secret.name=tls | set routes.authorization
             nats.config=http_base_path: /a                      | remove it from nats.config
             """)
     void shouldRefuseValuesThatCannotWork(String values, String remedy) throws Exception {

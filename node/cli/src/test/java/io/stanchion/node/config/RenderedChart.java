@@ -9,9 +9,11 @@ import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;
+import io.stanchion.testkit.TestOperator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -87,7 +89,7 @@ record RenderedChart(String manifests, Path directory) {
     }
 
     /** Writes the rendered configuration, and only the secrets that the pod mounts. Returns the name of the configuration file. */
-    String createFiles(String pod) throws IOException {
+    String createFiles(String pod) throws IOException, GeneralSecurityException {
         Path root = Files.createTempDirectory(directory, "pod");
         for (MatchResult mount : SECRET_MOUNT.matcher(pod).results().toList()) {
             createSecret(Files.createDirectories(root.resolve(mount.group(1))));
@@ -104,12 +106,16 @@ record RenderedChart(String manifests, Path directory) {
         return manifests.replaceFirst("(?s).*\n  " + Pattern.quote(name) + ": \\|\n(.*?\n) {0,2}\\S.*", "$1");
     }
 
-    private void createSecret(Path dir) throws IOException {
+    private void createSecret(Path dir) throws IOException, GeneralSecurityException {
         if (dir.endsWith("auth")) {
             String users = manifests.contains("authorization.conf: |")
                     ? file("authorization.conf")
                     : "authorization { users: [{user: ann, password: pw}] }";
             Files.writeString(dir.resolve("authorization.conf"), users);
+            return;
+        }
+        if (dir.toString().endsWith("-credentials")) {
+            Files.write(dir.resolve("user.creds"), new TestOperator().credentials());
             return;
         }
         Path issued = dir.resolve("issued");

@@ -27,13 +27,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with TLS on every port. Their files are mounted as Kubernetes mounts a secret, and nobody sends a signal. */
 class CertificateReloadIT {
-    private static final int PORTS_PER_NODE = 5;
+    private static final int PORTS_PER_NODE = 7;
 
     private final int clientPort = LoopbackPorts.free(2 * PORTS_PER_NODE);
     private final int webSocketPort = clientPort + 1;
     private final int monitorPort = clientPort + 2;
     private final int peerPort = clientPort + 3;
     private final int raftPort = clientPort + 4;
+    private final int leafPort = clientPort + 5;
+    private final int routePort = clientPort + 6;
 
     @TempDir
     private Path directory;
@@ -48,11 +50,11 @@ class CertificateReloadIT {
                 directory.resolve("first").resolve(Names.KEY),
                 directory.resolve("mismatched").resolve(Names.KEY),
                 StandardCopyOption.REPLACE_EXISTING);
-        List.of("clients", "websocket", "peers").forEach(secret -> mount(secret, "first"));
+        List.of("clients", "websocket", "links", "peers").forEach(secret -> mount(secret, "first"));
 
         try (Stanchion a = start("a", clientPort);
                 Stanchion b = start("b", clientPort + PORTS_PER_NODE)) {
-            awaitCertificate(first, clientPort, webSocketPort, monitorPort, peerPort, raftPort);
+            awaitCertificate(first, clientPort, webSocketPort, monitorPort, leafPort, routePort, peerPort, raftPort);
 
             // One thread polls all files in this order. So the first secret was tried when the last one is in force.
             mount("clients", "mismatched");
@@ -62,7 +64,8 @@ class CertificateReloadIT {
 
             mount("clients", "second");
             mount("websocket", "second");
-            awaitCertificate(second, clientPort, monitorPort, webSocketPort);
+            mount("links", "second");
+            awaitCertificate(second, clientPort, monitorPort, webSocketPort, leafPort, routePort);
         }
     }
 
@@ -88,6 +91,8 @@ class CertificateReloadIT {
                 tls { %s, handshake_first: true }
                 websocket { listen: "127.0.0.1:%d", tls { %s } }
                 https: "127.0.0.1:%d"
+                leafnodes { listen: "127.0.0.1:%d", tls { %s, handshake_first: true } }
+                cluster { nats_routes: true, listen: "127.0.0.1:%d", tls { %s } }
                 streaming {
                   dir: "%s"
                   cluster { node_id: %s, peers: ["a=127.0.0.1:%d", "b=127.0.0.1:%d"], tls { %s } }
@@ -98,6 +103,10 @@ class CertificateReloadIT {
                         port + 1,
                         files("websocket"),
                         port + 2,
+                        port + 5,
+                        files("links"),
+                        port + 6,
+                        files("links"),
                         directory.resolve(id),
                         id,
                         peerPort,

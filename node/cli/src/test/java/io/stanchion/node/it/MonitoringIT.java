@@ -141,8 +141,10 @@ class MonitoringIT extends ClusterTestBase {
         TestNode leader = cluster().awaitLeader();
         await().until(() ->
                 leader.metrics().stream().anyMatch(line -> line.startsWith("stanchion_consumer_lag_seconds{")));
-        // A metric without series is not exposed, and this cluster has no certificates and no SQL database.
+        // A metric without series is not exposed, and this cluster has no certificates, no links and no SQL database.
         Stream<String> optional = Stream.of(
+                "stanchion_link_remote_connected",
+                "stanchion_link_rivals",
                 "stanchion_sql_up",
                 "stanchion_sql_lag_seconds",
                 "stanchion_certificate_expiry_timestamp_seconds",

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,15 +44,15 @@ final class TestCluster implements AutoCloseable {
     private final Path directory;
     private final List<TestNode> nodes;
 
-    /** Stands before the configuration of each node. */
-    private final String topSettings;
+    /** Stands before the configuration of the node with that index. */
+    private final IntFunction<String> topSettings;
 
     private final Queue<String> faults = new ConcurrentLinkedQueue<>();
 
     private TestCluster(
             Path directory,
             int size,
-            String topSettings,
+            IntFunction<String> topSettings,
             List<String> streamingSettings,
             List<String> clusterSettings) {
         this.directory = directory;
@@ -85,7 +86,19 @@ final class TestCluster implements AutoCloseable {
         return start(size, topSettings, streamingSettings, List.of());
     }
 
+    /** A cluster with quick failover whose nodes differ, for example in their ports for links. The function gets a node's index. */
+    static TestCluster startWith(IntFunction<String> topSettings, int size, List<String> streamingSettings)
+            throws IOException {
+        return start(size, topSettings, streamingSettings, List.of(QUICK_FAILOVER));
+    }
+
     static TestCluster start(int size, String topSettings, List<String> streamingSettings, List<String> clusterSettings)
+            throws IOException {
+        return start(size, index -> topSettings, streamingSettings, clusterSettings);
+    }
+
+    private static TestCluster start(
+            int size, IntFunction<String> topSettings, List<String> streamingSettings, List<String> clusterSettings)
             throws IOException {
         Path directory = Files.createTempDirectory("stanchion-it-");
         TestCluster cluster = new TestCluster(directory, size, topSettings, streamingSettings, clusterSettings);
@@ -105,7 +118,7 @@ final class TestCluster implements AutoCloseable {
 
     /** None of its nodes runs yet. */
     static TestCluster unstarted(int size) throws IOException {
-        return new TestCluster(Files.createTempDirectory("stanchion-it-"), size, "", List.of(), List.of());
+        return new TestCluster(Files.createTempDirectory("stanchion-it-"), size, index -> "", List.of(), List.of());
     }
 
     private List<TestNode> plan(int size, List<String> streamingSettings, List<String> clusterSettings) {
@@ -117,8 +130,9 @@ final class TestCluster implements AutoCloseable {
                 .limit(size)
                 .map(i -> "\"" + idOf(i) + "=127.0.0.1:" + ports.get(i).peer() + "\"")
                 .collect(Collectors.joining(", ", "[", "]"));
-        boolean needsSecret = LOGINS.matcher(topSettings + streamingSettings).find()
-                && !clusterSettings.toString().contains("secret");
+        boolean needsSecret =
+                LOGINS.matcher(topSettings.apply(0) + streamingSettings).find()
+                        && !clusterSettings.toString().contains("secret");
         List<TestNode> nodes = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             List<String> settings = new ArrayList<>(streamingSettings);
@@ -156,7 +170,12 @@ final class TestCluster implements AutoCloseable {
     }
 
     private void start(TestNode node) {
-        node.start(configuration -> topSettings + configuration);
+        node.start(configuration -> topSettings.apply(nodes.indexOf(node)) + configuration);
+    }
+
+    /** Why nodes have ended by themselves. */
+    List<String> faults() {
+        return List.copyOf(faults);
     }
 
     String clusterId() {

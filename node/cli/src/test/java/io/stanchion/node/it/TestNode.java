@@ -139,6 +139,7 @@ final class TestNode {
         Files.writeString(file, change.apply(Files.readString(file)));
         ConfigLoader.Action action = new ConfigLoader(Program.STANCHION).load("-c", file.toString());
         node().orElseThrow().reconfigureClients(((ConfigLoader.Run) action).config());
+        node().orElseThrow().reconfigureLinks(((ConfigLoader.Run) action).config());
         node().orElseThrow().reconfigure(((ConfigLoader.Run) action).config());
     }
 
@@ -154,6 +155,15 @@ final class TestNode {
     /** Whether this node has noticed that an operator has taken it out of the group. */
     boolean isRemoved() {
         return removed;
+    }
+
+    /** A planned stop. */
+    void stop() {
+        Stanchion stopped = server;
+        server = null;
+        if (stopped != null) {
+            stopped.close();
+        }
     }
 
     /** As a crash would, as far as that is possible inside a JVM. */

@@ -15,6 +15,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.stanchion.gateway.security.tls.NativeCryptography;
@@ -23,6 +24,7 @@ import io.stanchion.proto.Recipient;
 import java.security.Security;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Who may know whom. The rules are those of ARCHITECTURE.md; this module sees every production class. */
 @AnalyzeClasses(packages = "io.stanchion", importOptions = ArchitectureTest.ProductionCode.class)
@@ -145,6 +147,42 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "io.stanchion.gateway.stan..", "io.stanchion.gateway.connection..", "io.stanchion.gateway.net..");
 
+    /** Links are built on the classes for clients, which work without them. */
+    @ArchTest
+    static final ArchRule clientsDoNotKnowLinks = noClasses()
+            .that()
+            .resideInAPackage("io.stanchion.gateway..")
+            .and()
+            .resideOutsideOfPackage("io.stanchion.gateway.link..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.stanchion.gateway.link..");
+
+    /** What two dialects need belongs to the link. Only the package that starts them knows all three. */
+    @ArchTest
+    static final ArchRule dialectsAreIndependent = CompositeArchRule.of(Stream.of("leaf", "supercluster", "route")
+            .map(name -> "io.stanchion.gateway.link." + name + "..")
+            .<ArchRule>map(dialect -> noClasses()
+                    .that()
+                    .resideInAPackage("io.stanchion.gateway.link..")
+                    .and()
+                    .resideOutsideOfPackages(dialect, "io.stanchion.gateway.link.network..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage(dialect))
+            .toList());
+
+    @ArchTest
+    static final ArchRule theWireOfLinksKnowsNoPolicy = classes()
+            .that()
+            .resideInAPackage("io.stanchion.gateway.link.wire..")
+            .should()
+            .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
+                            "io.stanchion.gateway.link.wire..",
+                            "io.stanchion.gateway.wire..",
+                            "io.stanchion.gateway.core..")
+                    .or(JavaClass.Predicates.resideOutsideOfPackage("io.stanchion..")));
+
     @ArchTest
     static final ArchRule ratisIsConfined = onlyIn(
             "org.apache.ratis..",
@@ -188,6 +226,7 @@ class ArchitectureTest {
             "io.stanchion.gateway.net..",
             "io.stanchion.gateway.connection..",
             "io.stanchion.gateway.websocket..",
+            "io.stanchion.gateway.link",
             "io.stanchion.node.peer..",
             "io.stanchion.node.cli.logging..",
             "io.stanchion.node.monitor..");

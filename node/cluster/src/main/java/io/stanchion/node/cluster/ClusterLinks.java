@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.node.cluster.membership.ConfiguredMembers;
@@ -274,6 +275,11 @@ public final class ClusterLinks implements Membership.Peers, QuorumMonitor.Conta
     /** Announces this node's client addresses, which the peers advertise to their clients. Empty if clients should not connect here. */
     public void announce(ClientAddresses clients) {
         mesh.announce(clients);
+    }
+
+    /** What the nodes tell each other for their links to other servers. */
+    public NodeFacts facts() {
+        return mesh.facts();
     }
 
     public int connectedPeers() {

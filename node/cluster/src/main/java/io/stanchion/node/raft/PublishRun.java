@@ -82,6 +82,7 @@ final class PublishRun implements BatchPart {
         for (Publication publication : publications) {
             boolean same = count > 0
                     && current.getConnectedNanos() == publication.connectedNanos()
+                    && current.getLinkEpoch() == publication.linkEpoch()
                     && current.getConnId().equals(publication.connId())
                     && current.getClientId().equals(publication.clientId())
                     && current.getRestrictedUser().equals(publication.restrictedUser());
@@ -94,6 +95,7 @@ final class PublishRun implements BatchPart {
                         .setClientId(publication.clientId())
                         .setRestrictedUser(publication.restrictedUser())
                         .setConnectedNanos(publication.connectedNanos())
+                        .setLinkEpoch(publication.linkEpoch())
                         .setInstance(publication.instance());
                 count = 0;
             }

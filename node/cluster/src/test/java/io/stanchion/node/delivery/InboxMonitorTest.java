@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.stan.MsgProto;
@@ -260,7 +261,7 @@ class InboxMonitorTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups) {
+        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
             messages++;
         }
 

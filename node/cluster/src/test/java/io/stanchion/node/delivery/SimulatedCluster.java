@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Requests;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.metrics.StanCounters;
@@ -170,15 +171,15 @@ final class SimulatedCluster implements AckSources {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups) {
+        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
             byte[] content = ByteBufUtil.getBytes(message.content());
             Message copy = new Message(message.subject(), null, 0, Unpooled.wrappedBuffer(content), message.term());
-            send(() -> to.router.deliverFromPeer(copy, queueGroups));
+            send(() -> to.router.deliverFromPeer(copy, queueGroups, Origin.MESH));
         }
 
         @Override
         public void forward(MessagePage page) {
-            page.forEach(message -> forward(message, List.of()));
+            page.forEach(message -> forward(message, List.of(), Origin.LOCAL));
         }
     }
 

@@ -66,6 +66,11 @@ public final class TestPublication implements Publication {
     }
 
     @Override
+    public long linkEpoch() {
+        return 0;
+    }
+
+    @Override
     public int instance() {
         return 1;
     }

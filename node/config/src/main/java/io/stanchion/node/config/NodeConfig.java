@@ -1,5 +1,6 @@
 package io.stanchion.node.config;
 
+import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.gateway.net.GatewayConfig;
 import java.util.List;
 import java.util.Map;
@@ -8,10 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The complete configuration of one node.
  *
+ * @param links the links to other NATS servers
+ * @param natsClusterName the name by which those servers know this cluster; empty for a generated name
  * @param report the effective settings and the warnings, for display
  */
 public record NodeConfig(
         GatewayConfig gateway,
+        LinksConfig links,
+        String natsClusterName,
         AccountsConfig accounts,
         AdminConfig admin,
         MonitorConfig monitor,

@@ -12,6 +12,8 @@ public enum ReloadScope {
     CLIENTS,
     /** The settings of WebSocket clients. A reload can neither open nor close their port. */
     WEBSOCKET,
+    /** The links to other NATS servers. */
+    LINKS,
     /** The connections between the nodes. A reload can replace certificates or a secret, but neither enable nor disable them. */
     PEERS,
     /** The settings that the leader proposes to the cluster. */

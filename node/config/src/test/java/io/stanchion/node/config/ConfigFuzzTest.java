@@ -29,6 +29,11 @@ class ConfigFuzzTest extends FuzzTarget {
                 }
                 streaming { id: c, store: memory, store_limits { max_age: "1h", max_bytes: 1G, channels { "a.>": {max_msgs: 5} } } }
                 include other.conf
+                """, """
+                leaf { port: 7422, min_version: "2.9.0", authorization { users: [{user: a, password: b}] },
+                  remotes: [{urls: ["tls://u:p@[::1]:1"], deny_imports: "a.>", tls {ca_file: c}, disabled: true}] }
+                gateway { name: g, listen: "h:7222", authorization {user: u, password: p}, gateways: [{name: w, url: "nats://w"}] }
+                cluster { nats_routes: true, port: 6222, authorization {user: u, password: p}, routes: [a], permissions {import: b} }
                 """));
         for (String sample : List.of("single", "three-nodes", "external-nats")) {
             seeds.add(Files.readAllBytes(Path.of("..", "..", "deploy", "conf", sample + ".conf")));

@@ -33,15 +33,18 @@ class ReferencePageTest {
     private static final Pattern WORD = Pattern.compile("`([^`]+)`");
 
     /** The tables of settings, by the heading above them. */
-    private static final Map<String, Section> TABLES = Map.of(
-            "Top level", Section.TOP,
-            "`websocket`", Section.WEBSOCKET,
-            "`streaming`", Section.STREAMING,
-            "Limits of channels", Section.STORE_LIMITS,
-            "`cluster`", Section.CLUSTER,
-            "`sql`", Section.SQL_OPTIONS,
-            "`sql_mirror`", Section.SQL_MIRROR,
-            "Behind a NATS server", Section.STREAMING);
+    private static final Map<String, Section> TABLES = Map.ofEntries(
+            Map.entry("Top level", Section.TOP),
+            Map.entry("`websocket`", Section.WEBSOCKET),
+            Map.entry("Keys of `leafnodes`", Section.LEAFNODES),
+            Map.entry("Keys of `gateway`", Section.GATEWAY),
+            Map.entry("Keys of `cluster` for routes", Section.ROUTES),
+            Map.entry("`streaming`", Section.STREAMING),
+            Map.entry("Limits of channels", Section.STORE_LIMITS),
+            Map.entry("`cluster`", Section.CLUSTER),
+            Map.entry("`sql`", Section.SQL_OPTIONS),
+            Map.entry("`sql_mirror`", Section.SQL_MIRROR),
+            Map.entry("Behind a NATS server", Section.STREAMING));
 
     @TempDir
     private Path directory;

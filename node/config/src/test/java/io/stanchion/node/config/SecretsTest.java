@@ -7,8 +7,8 @@ import io.stanchion.node.config.compat.UnsupportedSetting;
 import io.stanchion.node.config.compat.UnsupportedSettings;
 import io.stanchion.node.config.security.AccountsType;
 import io.stanchion.node.config.settings.Setting;
+import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.Settings;
-import io.stanchion.node.config.type.ValueTypes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +76,7 @@ class SecretsTest {
     /** A host is no secret, nor is the name of an account. */
     private static List<String> waysOf(Setting<?> setting) {
         return WAYS.stream()
-                .filter(way -> setting.type() != ValueTypes.NATS_URLS || way.contains("@"))
+                .filter(way -> !setting.type().expected().startsWith("URLs") || way.contains("@"))
                 .filter(way -> !(setting.type() instanceof AccountsType) || !LISTS.contains(way))
                 .toList();
     }
@@ -112,7 +112,13 @@ class SecretsTest {
                         "source", // of sql
                         "source", // of sql_mirror
                         "encryption_key",
-                        "secret");
+                        "secret",
+                        "authorization", // of leafnodes
+                        "remotes",
+                        "authorization", // of gateway
+                        "gateways",
+                        "authorization", // of routes
+                        "routes");
     }
 
     @ParameterizedTest
@@ -170,7 +176,10 @@ class SecretsTest {
                 "authorization { password: WAY\n user: me }",
                 "authorization { users: [ { user: me, password: WAY } ] }",
                 "authorization { users: [ { password: WAY, user: me, permissions { publish: a } } ] }",
-                "authorization { users: [ { nkey: WAY } ], timeout: WAY }"
+                "authorization { users: [ { nkey: WAY } ], timeout: WAY }",
+                "leafnodes { port: 1, authorization { users: [ { user: me, password: WAY } ] } }",
+                "leafnodes { remotes: [ { url: h, nkey: WAY } ] }",
+                "gateway { name: g, port: 1, authorization { user: me, password: WAY } }"
             })
     void shouldHideTheSecretsOfClients(String block) throws Exception {
         for (String way : WAYS) {
@@ -237,7 +246,10 @@ class SecretsTest {
                 new ArrayList<>(Arrays.asList(setting.section().path().split("\\.", -1)));
         path.removeIf(String::isEmpty);
         String opened = path.stream().map(block -> block + " { ").reduce("", String::concat);
-        return opened + entry + " }".repeat(path.size());
+        return opened
+                + (setting.section() == Section.ROUTES ? "nats_routes: true, port: 1\n" : "")
+                + entry
+                + " }".repeat(path.size());
     }
 
     private void assertHidden(String text, String... flags) throws IOException {

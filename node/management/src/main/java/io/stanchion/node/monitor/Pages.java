@@ -4,6 +4,7 @@ import io.stanchion.node.monitor.metrics.MetricsPage;
 import io.stanchion.node.monitor.page.AccountPages;
 import io.stanchion.node.monitor.page.AccountStatistics;
 import io.stanchion.node.monitor.page.ConnectionPages;
+import io.stanchion.node.monitor.page.NetworkPages;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.monitor.page.Page;
@@ -33,6 +34,8 @@ public final class Pages {
             <a href="/varz">General</a><br>
             <a href="/connz">Connections</a><br>
             <a href="/routez">Routes</a><br>
+            <a href="/gatewayz">Gateways</a><br>
+            <a href="/leafz">Leaf nodes</a><br>
             <a href="/subsz">Subscriptions</a><br>
             <a href="/accountz">Accounts</a><br>
             <a href="/healthz">Health</a><br>
@@ -43,6 +46,7 @@ public final class Pages {
 
     private final ServerPages server;
     private final ConnectionPages clients;
+    private final NetworkPages network;
     private final AccountPages accounts;
     private final AccountStatistics traffic;
     private final StreamingPages streaming;
@@ -59,6 +63,7 @@ public final class Pages {
         this.node = node;
         this.server = new ServerPages(nodeInfo, here, node, clock, this::requests);
         this.clients = new ConnectionPages(nodeInfo, node, clock);
+        this.network = new NetworkPages(nodeInfo, node, clock);
         this.accounts = new AccountPages(nodeInfo, node, clock);
         this.traffic = new AccountStatistics(nodeInfo, node, clock);
         this.streaming = new StreamingPages(nodeInfo, node, clock);
@@ -106,10 +111,10 @@ public final class Pages {
             case "/healthz" -> server.health(query);
             case "/varz" -> server.server();
             case "/connz" -> clients.connections(query);
-            case "/routez" -> server.routes();
+            case "/routez" -> network.routes(query);
             case "/subsz", "/subscriptionsz" -> clients.subscriptions(query);
-            case "/gatewayz" -> server.gateways();
-            case "/leafz" -> server.leafs();
+            case "/gatewayz" -> network.gateways(query);
+            case "/leafz" -> network.leafs(query);
             case "/accountz" -> accounts.accounts(query);
             case "/accstatz" -> traffic.accounts(query);
             case "/jsz" -> server.jetStream();

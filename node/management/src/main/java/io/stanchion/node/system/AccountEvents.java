@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.node.monitor.page.AccountStatistics.AccountStats;
 import io.stanchion.node.monitor.page.JsonRecords;
+import io.stanchion.node.monitor.page.NodeView;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,16 +24,18 @@ final class AccountEvents {
     private final EventPublisher events;
     private final Accounts accounts;
     private final ConnectionDirectory connections;
+    private final NodeView node;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
 
     /** Owned by the thread that calls {@link #report}. */
     private long periods;
 
-    AccountEvents(Envelope envelope, EventPublisher events, Accounts accounts, ConnectionDirectory connections) {
+    AccountEvents(Envelope envelope, EventPublisher events, NodeView node) {
         this.envelope = envelope;
         this.events = events;
-        this.accounts = accounts;
-        this.connections = connections;
+        this.accounts = node.accounts();
+        this.connections = node.connections();
+        this.node = node;
     }
 
     void onChanged(String account) {
@@ -61,6 +64,6 @@ final class AccountEvents {
     }
 
     String write(AccountStatus account) {
-        return envelope.event("account_connections", JsonRecords.fields(AccountStats.of(account)));
+        return envelope.event("account_connections", JsonRecords.fields(AccountStats.of(account, node.network())));
     }
 }

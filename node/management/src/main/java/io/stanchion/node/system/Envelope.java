@@ -14,10 +14,12 @@ final class Envelope {
     private final NodeInfo nodeInfo;
     private final InstantSource clock;
     private final AtomicLong sequence = new AtomicLong();
+    private volatile String cluster;
 
     Envelope(NodeInfo nodeInfo, InstantSource clock) {
         this.nodeInfo = nodeInfo;
         this.clock = clock;
+        this.cluster = nodeInfo.isClustered() ? nodeInfo.names().clusterId() : "";
     }
 
     /** An object with {@code server}, followed by other fields. */
@@ -73,7 +75,7 @@ final class Envelope {
         json.writeStringField("name", nodeInfo.names().serverName());
         json.writeStringField("host", nodeInfo.clients().host());
         json.writeStringField("id", nodeInfo.names().serverId());
-        JsonPage.text(json, "cluster", cluster());
+        JsonPage.text(json, "cluster", cluster);
         json.writeStringField("ver", nodeInfo.natsVersion());
         json.writeBooleanField("jetstream", false);
         json.writeNumberField("flags", 0);
@@ -81,8 +83,9 @@ final class Envelope {
         json.writeStringField("time", clock.instant().toString());
     }
 
-    private String cluster() {
-        return nodeInfo.isClustered() ? nodeInfo.names().clusterId() : "";
+    /** Sets the name under which other servers know this cluster. Until then, it is the cluster ID of streaming. */
+    void setCluster(String name) {
+        cluster = name;
     }
 
     /** Whether a request is meant for this node too. There are no tags and no JetStream domains here. */
@@ -90,7 +93,7 @@ final class Envelope {
         boolean isExact = options.flag("exact_match");
         return isWanted(options.text("server_name"), nodeInfo.names().serverName(), isExact)
                 && isWanted(options.text("host"), nodeInfo.clients().host(), isExact)
-                && isWanted(options.text("cluster"), cluster(), isExact)
+                && isWanted(options.text("cluster"), cluster, isExact)
                 && options.texts("tags").isEmpty()
                 && options.text("domain").isEmpty();
     }

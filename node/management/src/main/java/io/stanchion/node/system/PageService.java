@@ -14,8 +14,19 @@ final class PageService implements SystemService {
             Set.of("VARZ", "CONNZ", "SUBSZ", "ROUTEZ", "GATEWAYZ", "LEAFZ", "ACCOUNTZ", "JSZ", "HEALTHZ");
 
     /** Options whose names differ from those of the parameters of a page. */
-    private static final Map<String, String> PARAMETERS =
-            Map.of("subscriptions", "subs", "account", "acc", "include_unused", "unused");
+    private static final Map<String, String> PARAMETERS = Map.of(
+            "subscriptions",
+            "subs",
+            "account",
+            "acc",
+            "include_unused",
+            "unused",
+            "name",
+            "gw_name",
+            "accounts",
+            "accs",
+            "account_name",
+            "acc_name");
 
     private static final Map<String, String> STATES = Map.of("0", "open", "1", "closed", "2", "any");
 

@@ -5,7 +5,12 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.link.status.LinkStatus;
+import io.stanchion.gateway.link.status.LinkTraffic;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.node.monitor.page.JsonRecords;
+import io.stanchion.node.monitor.page.NetworkPages;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.monitor.page.ProcessStats;
@@ -13,6 +18,7 @@ import io.stanchion.node.monitor.page.Traffic;
 import io.stanchion.node.peer.PeerStatus;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /** The statistics that the node publishes every ten seconds, and in reply to the {@code PING} request that discovers servers. */
@@ -44,7 +50,10 @@ final class ServerStatistics implements SystemService {
                 .count();
         Traffic sent = new Traffic(gateway.outMessages(), gateway.outBytes());
         Traffic received = new Traffic(gateway.inMessages(), gateway.inBytes());
-        List<Route> routes = routes();
+        NetworkStatus network = node.network();
+        LinkTraffic links = network.traffic();
+        List<Route> routes = routes(network.links(LinkProtocol.ROUTE));
+        List<Gateway> gateways = gateways(network.links(LinkProtocol.SUPER_CLUSTER));
         return new Statsz(
                 nodeInfo.start(),
                 ProcessStats.residentBytes(),
@@ -55,28 +64,63 @@ final class ServerStatistics implements SystemService {
                 gateway.connectionsTotal(),
                 activeAccounts,
                 gateway.subscriptions(),
+                new Traffic(sent.msgs() + links.outMessages(), sent.bytes() + links.outBytes()),
                 sent,
-                sent,
-                received,
+                new Traffic(received.msgs() + links.inMessages(), received.bytes() + links.inBytes()),
                 received,
                 gateway.slowConsumers(),
                 gateway.staleConnections(),
                 routes,
-                routes.size() + 1);
+                gateways,
+                1
+                        + routes.size()
+                        + gateways.stream()
+                                .mapToInt(Gateway::inboundConnections)
+                                .sum());
     }
 
     /** Shows the connections to the other nodes as routes. Tools wait for an answer of each active server. */
-    private List<Route> routes() {
+    private List<Route> routes(List<LinkStatus> links) {
+        Iterator<Long> freeIds = NetworkPages.freeRouteIds(links);
         List<Route> routes = new ArrayList<>();
         for (PeerStatus peer : node.peers()) {
             if (peer.isConnected()) {
                 Traffic sent = new Traffic(peer.sent().messages(), peer.sent().bytes());
                 Traffic received =
                         new Traffic(peer.received().messages(), peer.received().bytes());
-                routes.add(new Route(routes.size() + 1, peer.nodeId(), sent, received, peer.pendingBytes()));
+                routes.add(new Route(freeIds.next(), peer.nodeId(), sent, received, peer.pendingBytes()));
             }
         }
+        for (LinkStatus link : links) {
+            LinkTraffic traffic = link.traffic();
+            routes.add(new Route(
+                    link.id(), link.identity().serverName(), sent(traffic), received(traffic), link.pendingBytes()));
+        }
         return routes;
+    }
+
+    /** One entry for each outbound link, with the inbound links of the same cluster. Each server of that cluster dials one of our nodes. */
+    private static List<Gateway> gateways(List<LinkStatus> links) {
+        List<Gateway> gateways = new ArrayList<>();
+        for (LinkStatus outbound : links.stream().filter(LinkStatus::isDialled).toList()) {
+            String cluster = outbound.identity().cluster();
+            List<LinkTraffic> inbound = links.stream()
+                    .filter(link ->
+                            !link.isDialled() && link.identity().cluster().equals(cluster))
+                    .map(LinkStatus::traffic)
+                    .toList();
+            Traffic received = received(inbound.stream().reduce(LinkTraffic.NONE, LinkTraffic::plus));
+            gateways.add(new Gateway(outbound.id(), cluster, sent(outbound.traffic()), received, inbound.size()));
+        }
+        return gateways;
+    }
+
+    private static Traffic sent(LinkTraffic traffic) {
+        return new Traffic(traffic.outMessages(), traffic.outBytes());
+    }
+
+    private static Traffic received(LinkTraffic traffic) {
+        return new Traffic(traffic.inMessages(), traffic.inBytes());
     }
 
     private record Report(Statsz statsz) {}
@@ -98,7 +142,10 @@ final class ServerStatistics implements SystemService {
             long slowConsumers,
             @JsonInclude(NON_DEFAULT) long staleConnections,
             @JsonInclude(NON_EMPTY) List<Route> routes,
+            @JsonInclude(NON_EMPTY) List<Gateway> gateways,
             int activeServers) {}
 
-    private record Route(int rid, String name, Traffic sent, Traffic received, long pending) {}
+    private record Gateway(long gwid, String name, Traffic sent, Traffic received, int inboundConnections) {}
+
+    private record Route(long rid, String name, Traffic sent, Traffic received, long pending) {}
 }

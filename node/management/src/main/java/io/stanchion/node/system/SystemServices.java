@@ -58,7 +58,7 @@ public final class SystemServices implements AutoCloseable {
         this.events = new EventPublisher(system.router());
         this.statistics = new ServerStatistics(envelope, nodeInfo, node);
         this.pages = new PageService(envelope, pages);
-        this.accountEvents = new AccountEvents(envelope, events, node.accounts(), connections);
+        this.accountEvents = new AccountEvents(envelope, events, node);
         this.accountRequests = new AccountRequests(this.pages, accountEvents, connections);
         this.userInfoService = new UserInfoService(envelope);
         this.operators = new RequestDispatcher(envelope, "system-request", 2, () -> true);
@@ -87,6 +87,8 @@ public final class SystemServices implements AutoCloseable {
         newAccounts = node.accounts().listen(this::serve);
         repeat(timers, "account events", accountEvents::report, AccountEvents.PERIOD_SECONDS);
         repeat(timers, "statistics for operators", this::reportStatistics, STATISTICS_SECONDS);
+        MemberWatch members = new MemberWatch(envelope, this::reportStatistics);
+        repeat(timers, "new members", () -> members.check(node.network()), MemberWatch.PERIOD_SECONDS);
     }
 
     private static void repeat(ScheduledExecutorService timers, String name, Runnable task, long seconds) {

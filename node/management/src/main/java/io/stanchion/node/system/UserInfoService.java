@@ -28,7 +28,7 @@ final class UserInfoService {
     }
 
     void serve(Account account) {
-        var unused = account.router().subscribe(SUBJECT, null, Scope.NODE, message -> answer(account, message));
+        var unused = account.router().subscribe(SUBJECT, null, Scope.IMPORT, message -> answer(account, message));
     }
 
     private boolean answer(Account account, Message message) {

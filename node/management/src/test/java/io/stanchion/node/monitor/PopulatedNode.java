@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
@@ -29,11 +30,17 @@ public final class PopulatedNode implements NodeView {
     String notReady = "no leader";
     String closed = "no leader";
     String outdated = "";
+    NetworkStatus network = NetworkStatus.NONE;
     private final StanCounters streaming = new StanCounters();
 
     public PopulatedNode(NatsServer gateway) {
         this.gateway = gateway;
         streaming.onDelivered(3, 300);
+    }
+
+    @Override
+    public NetworkStatus network() {
+        return network;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.raftsm.model.view.ReplicaView;
@@ -43,6 +44,16 @@ final class PopulatedReplica implements ReplicaView {
     @Override
     public ImportPhase importPhase() {
         return ImportPhase.SKIPPED;
+    }
+
+    @Override
+    public List<LinkAssignment> linkAssignments() {
+        return List.of();
+    }
+
+    @Override
+    public long originNanos() {
+        return 1;
     }
 
     @Override

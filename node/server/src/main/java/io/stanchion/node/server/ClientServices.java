@@ -47,6 +47,8 @@ import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.resolver.ClaimReplies;
 import io.stanchion.node.server.external.ClientAccess;
 import io.stanchion.node.server.external.ExternalClientAccess;
+import io.stanchion.node.server.external.LinkedPartitionAccess;
+import io.stanchion.node.server.external.PartitionClaim;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.task.PeriodicTask;
 import io.stanchion.proto.LargeRecord;
@@ -160,11 +162,12 @@ final class ClientServices {
                 Timers.of(timers),
                 links.process() << FRAMES_BITS);
         links.onAcks(acks::onFrame);
+        PartitionNode partition = new PartitionNode(config, links, replica, member, counters);
         if (config.streaming().external().isOn()) {
             ExternalNats nats = closeStack.add(
                     "connection to NATS", ExternalClientAccess.connect(config, member.reports()::onFault));
             this.bus = nats;
-            announceOn(nats, member);
+            partition.announceUnlessPartitioned(config, nats);
             this.paths = closeStack.add("requests", newPaths(accounts));
             this.access = new ExternalClientAccess(
                     config,
@@ -175,18 +178,20 @@ final class ClientServices {
                     replica.log(),
                     timers,
                     () -> replica.importWait().isWaiting() || member.isForming(),
-                    new PartitionNode(config, links, replica, member, counters).claim(config, nats, closeStack),
+                    partition.claim(config, nats, closeStack),
                     (admitting, factory) -> newService(QualifiedName.HOME, admitting, () -> true, factory));
             this.own = null;
             this.gateway = NatsServer.withoutClients(config.gateway(), accounts);
             this.resolver = null;
         } else {
-            this.bus = accounts.named(config.accounts().streaming()).router();
+            Router home = accounts.named(config.accounts().streaming()).router();
+            PartitionClaim claim = partition.claimOverLinks(config, home, closeStack);
+            this.bus = home;
             this.paths = closeStack.add("requests", newPaths(accounts));
+            StanService.Factory services = claim == null ? StanService::new : claim.partition()::newService;
             this.own = new LocalClientAccess(
-                    account -> newService(account, paths.in(account).bus(), links::isComplete, StanService::new),
-                    moreStreaming);
-            this.access = own;
+                    account -> newService(account, clientsIn(account), links::isComplete, services), moreStreaming);
+            this.access = claim == null ? own : new LinkedPartitionAccess(own, claim);
             this.gateway =
                     NatsServer.prepare(config.gateway(), accounts, replica.log()::isSaturated, links::isComplete);
             this.resolver = newResolver(dataDirectory);
@@ -205,13 +210,6 @@ final class ClientServices {
         replica.log().onSaturationEnded(gateway::resumePublishers);
         links.onClientAddresses(gateway::advertise);
         keepPublishOrder(links);
-    }
-
-    /** Partitions have the same cluster ID. Their nodes would join each other, or stop as a second cluster. */
-    private void announceOn(MessageBus nats, ClusterMember member) {
-        if (!config.streaming().partitioning()) {
-            member.discovery().announceOn(nats);
-        }
     }
 
     private void keepPublishOrder(ClusterLinks links) {

@@ -2,6 +2,7 @@ package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.raftsm.store.HeapCheck;
@@ -22,6 +23,9 @@ public final class HeapRequirement {
     /** Large messages from clients, from the disk, and from other nodes. */
     private static final double LARGE_MESSAGES_PART = 3.0 / LargeMessageMemory.HEAP_PART;
 
+    /** Links to other servers before their login. Afterwards they share the memory of clients. */
+    private static final double LINK_LOGINS_PART = 1.0 / LinkContext.LOGIN_PART;
+
     /** The rest is for the program and the garbage collector. */
     private static final double USABLE_PART = 0.9;
 
@@ -31,13 +35,13 @@ public final class HeapRequirement {
     private HeapRequirement() {}
 
     /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all limits at once. */
-    public static Optional<String> warning(StreamingConfig streaming, long heapBytes) {
-        if (isEnough(streaming, heapBytes, 0)) {
+    public static Optional<String> warning(NodeConfig config, long heapBytes) {
+        if (isEnough(config, heapBytes, 0)) {
             return Optional.empty();
         }
         return Optional.of(
                 "the heap of " + heapBytes / MIB + " MB is too small for clients that reach all memory limits at once;"
-                        + remedy(bytes -> isEnough(streaming, bytes, 0)));
+                        + remedy(bytes -> isEnough(config, bytes, 0)));
     }
 
     /** Checks {@code max_payload} against the heap of this JVM, see {@link #check(NodeConfig, long)}. */
@@ -52,8 +56,8 @@ public final class HeapRequirement {
      */
     static void check(NodeConfig config, long heapBytes) throws IOException {
         int payloadBytes = config.gateway().limits().payloadMaxBytes();
-        LongPredicate isEnough = bytes -> payloadBytes <= bytes / LargeMessageMemory.HEAP_PART
-                && isEnough(config.streaming(), bytes, LARGE_MESSAGES_PART);
+        LongPredicate isEnough = bytes ->
+                payloadBytes <= bytes / LargeMessageMemory.HEAP_PART && isEnough(config, bytes, LARGE_MESSAGES_PART);
         if (payloadBytes > ChunkedBuffer.SMALL_BYTES_MAX && !isEnough.test(heapBytes)) {
             throw new IOException("the heap of " + heapBytes / MIB + " MB is too small for a max_payload of "
                     + payloadBytes + " bytes; lower max_payload, or" + remedy(isEnough));
@@ -70,8 +74,10 @@ public final class HeapRequirement {
     }
 
     /** @param otherPart of the heap that is taken besides the limits that every node has */
-    private static boolean isEnough(StreamingConfig streaming, long heapBytes, double otherPart) {
-        double limitBytes = (PROPORTIONAL_PART + otherPart) * heapBytes
+    private static boolean isEnough(NodeConfig config, long heapBytes, double otherPart) {
+        StreamingConfig streaming = config.streaming();
+        double linksPart = config.links().isOn() ? LINK_LOGINS_PART : 0;
+        double limitBytes = (PROPORTIONAL_PART + linksPart + otherPart) * heapBytes
                 + HeapCheck.budgetBytes(streaming.memoryBytesMax(), heapBytes)
                 + streaming.log().parkedBytesMax()
                 + FIXED_BYTES;

@@ -3,6 +3,7 @@ package io.stanchion.node.server;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.gateway.stan.partition.Partition;
@@ -46,7 +47,7 @@ final class PartitionNode implements PartitionClaim.Node {
     }
 
     /**
-     * Returns null without partitioning. A single node checks its channels here, unless the old server may still run for an import.
+     * Returns null without partitioning. A single node with an external NATS server checks its channels here, unless the old server may still run for an import.
      *
      * @throws IOException if there is an overlap
      */
@@ -62,10 +63,30 @@ final class PartitionNode implements PartitionClaim.Node {
         StanSubjects subjects = new StanSubjects(streaming.clusterId(), streaming.discoverPrefix());
         PartitionClaim claim = closeStack.add(
                 "partition", new PartitionClaim(partition, streaming.limits().listedChannels(), subjects, nats, this));
-        if (config.cluster().isStandalone() && !streaming.waitsForImport()) {
+        if (config.cluster().isStandalone()
+                && !streaming.waitsForImport()
+                && streaming.external().isOn()) {
             claim.claimAtStart();
         }
         return claim;
+    }
+
+    /** Returns null unless this partition has links, over which it finds the others. */
+    @Nullable
+    PartitionClaim claimOverLinks(NodeConfig config, Router router, CloseStack closeStack)
+            throws IOException, InterruptedException {
+        if (!config.streaming().partitioning() || !config.links().isOn()) {
+            return null;
+        }
+        router.shareRequestsWithLinks();
+        return claim(config, router, closeStack);
+    }
+
+    /** Partitions have the same cluster ID. Their nodes would join each other, or stop as a second cluster. */
+    void announceUnlessPartitioned(NodeConfig config, MessageBus nats) {
+        if (!config.streaming().partitioning()) {
+            member.discovery().announceOn(nats);
+        }
     }
 
     private static String idOf(String nodeId, long process) {

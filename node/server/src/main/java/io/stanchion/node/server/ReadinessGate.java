@@ -6,6 +6,8 @@ import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.cluster.NodeEvents;
 import io.stanchion.node.raft.RaftNode;
+import io.stanchion.node.server.external.LinkedPartitionAccess;
+import io.stanchion.node.server.link.NodeLinks;
 import io.stanchion.node.task.PeriodicTask;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -16,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the client port once this node can serve clients: it leads or follows a leader, has applied the committed entries, and is connected
+ * Opens the client port, and the links to other servers, once this node can serve clients: it leads or follows a leader, has applied the committed entries, and is connected
  * to the leader. Only then do the other nodes advertise it to their clients.
  *
- * <p>While the cluster waits for an import, the port stays closed.
+ * <p>While the cluster waits for an import, the port stays closed. A partition opens its links first, and the port after its overlap check.
  *
  * <p>The first start of a standalone node is an exception, unless it waits for an import. The node has no data to read and no peers to wait
  * for, so it accepts clients at once, and their requests wait a few tenths of a second.
@@ -46,6 +48,7 @@ final class ReadinessGate {
     private final RaftNode raft;
     private final ImportWait importWait;
     private final ClientServices clients;
+    private final NodeLinks serverLinks;
     private final ScheduledExecutorService timers;
     private final Runnable onOpen;
     private final NodeEvents events;
@@ -53,6 +56,7 @@ final class ReadinessGate {
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
     private boolean isEarly;
     private boolean isOver;
+    private boolean areLinksOpen;
     private boolean hasWaitedLong;
     private long nextWordNanos = System.nanoTime() + FIRST_WORD_NANOS;
 
@@ -62,6 +66,7 @@ final class ReadinessGate {
             ClusterLinks links,
             LocalReplica replica,
             ClientServices clients,
+            NodeLinks serverLinks,
             ScheduledExecutorService timers,
             Runnable onOpen,
             NodeEvents events) {
@@ -70,6 +75,7 @@ final class ReadinessGate {
         this.raft = replica.raft();
         this.importWait = replica.importWait();
         this.clients = clients;
+        this.serverLinks = serverLinks;
         this.timers = timers;
         this.onOpen = onOpen;
         this.events = events;
@@ -111,6 +117,9 @@ final class ReadinessGate {
                 nextWordNanos = System.nanoTime();
             }
             remind(ImportWait.REASON);
+        } else if (clients.access() instanceof LinkedPartitionAccess partition && !partition.hasChannels()) {
+            openLinks();
+            remind("the other partitions are being asked for overlaps");
         } else {
             isOver = true;
             open();
@@ -129,6 +138,8 @@ final class ReadinessGate {
         String reason = isEarly ? "" : healthCheck.unreadyReason();
         if (reason.isEmpty() && !clients.isWarm()) {
             return "classes are being loaded";
+        } else if (reason.isEmpty() && !serverLinks.canOpen()) {
+            return "the log has no entry yet";
         } else if (!reason.isEmpty() || isEarly || raft.isLeader()) {
             return reason;
         }
@@ -151,12 +162,23 @@ final class ReadinessGate {
             Thread.currentThread().interrupt(); // the node is stopping
             return;
         }
+        openLinks();
         importWait.logEnd();
         links.announce(clients.gateway().addresses());
         log.info("Server is ready");
         clients.role().onOpen();
         onOpen.run();
         recovered.complete(null);
+    }
+
+    private void openLinks() {
+        if (!areLinksOpen) {
+            areLinksOpen = true;
+            serverLinks.open();
+            if (clients.access() instanceof LinkedPartitionAccess partition) {
+                partition.onLinksOpened();
+            }
+        }
     }
 
     /** Another program has taken the port since it was reserved. This node still votes and stores, so it stays and tries again. */

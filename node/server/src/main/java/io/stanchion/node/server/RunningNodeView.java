@@ -5,6 +5,7 @@ import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -19,6 +20,7 @@ import io.stanchion.node.monitor.page.FaultToleranceStatus;
 import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
+import io.stanchion.node.server.link.NodeLinks;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
@@ -35,6 +37,7 @@ record RunningNodeView(
         ClusterMember member,
         ClientServices clients,
         ClusterLinks links,
+        NodeLinks serverLinks,
         FaultTolerance group,
         DirectorySize raftLogSize,
         Supplier<Instant> configLoaded)
@@ -207,6 +210,11 @@ record RunningNodeView(
     @Override
     public List<PeerStatus> peers() {
         return links.peers();
+    }
+
+    @Override
+    public NetworkStatus network() {
+        return serverLinks.status();
     }
 
     @Override

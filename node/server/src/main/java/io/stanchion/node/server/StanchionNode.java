@@ -11,6 +11,7 @@ import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.cluster.ListenAddresses;
 import io.stanchion.node.cluster.NodeEvents;
 import io.stanchion.node.cluster.Quarantine;
+import io.stanchion.node.cluster.link.LinkAssigner;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.monitor.MonitorServer;
 import io.stanchion.node.monitor.Pages;
@@ -21,6 +22,7 @@ import io.stanchion.node.server.certificate.CertificateReloader;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.server.lifecycle.DrainDeadline;
 import io.stanchion.node.server.lifecycle.GracefulShutdown;
+import io.stanchion.node.server.link.NodeLinks;
 import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
@@ -57,6 +59,8 @@ public final class StanchionNode implements AutoCloseable {
     private final LocalReplica replica;
     private final ClusterMember member;
     private final ClientServices clients;
+    private final NodeLinks serverLinks;
+    private final LinkAssigner linkAssigner;
     private final HealthCheck healthCheck;
     private final AdminService admin;
     private final int monitorPort;
@@ -110,6 +114,14 @@ public final class StanchionNode implements AutoCloseable {
         this.clients = new ClientServices(
                 config, storage.data().root(), accounts, links, replica, member, reports, lines, timers, closeStack);
 
+        this.serverLinks = closeStack.add(
+                "ports for links",
+                new NodeLinks(
+                        config,
+                        clients.gateway(),
+                        links.facts(),
+                        () -> replica.machine().view().originNanos()));
+        this.linkAssigner = newLinkAssigner();
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),
                 replica.raft(),
@@ -128,6 +140,7 @@ public final class StanchionNode implements AutoCloseable {
                 member,
                 clients,
                 links,
+                serverLinks,
                 group,
                 new DirectorySize(storage.data().raft()),
                 () -> configLoaded);
@@ -135,6 +148,17 @@ public final class StanchionNode implements AutoCloseable {
         Pages pages = startMonitor(nodeInfo, view);
         this.monitorPort = pages.port();
         this.system = new SystemServices(nodeInfo, view, pages, Clock.systemUTC());
+    }
+
+    private LinkAssigner newLinkAssigner() {
+        return new LinkAssigner(
+                replica.raft(),
+                replica.group(),
+                replica.log(),
+                replica.machine().view(),
+                serverLinks.context().serving(),
+                links.facts(),
+                links.process());
     }
 
     /** Monitoring starts first, so that it can report why the node is not ready. Without a monitoring port, only the pages are created. */
@@ -177,11 +201,13 @@ public final class StanchionNode implements AutoCloseable {
         closeStack.add("log", replica.log()).start();
         closeStack.add("peers", links);
         clients.start();
-        certificates.start(clients.gateway(), links, clients.resolver());
+        closeStack.add("links", serverLinks); // once more, so that the links close before the gateway
+        certificates.start(clients.gateway(), links, serverLinks, clients.resolver());
         serveOperators();
         closeStack.add(LEADERSHIP_TRANSFER, this::transferLeadership);
 
-        ReadinessGate opening = new ReadinessGate(healthCheck, links, replica, clients, timers, this::onOpen, events);
+        ReadinessGate opening =
+                new ReadinessGate(healthCheck, links, replica, clients, serverLinks, timers, this::onOpen, events);
         if (isReadySoon) {
             opening.begin(true);
         }
@@ -191,6 +217,7 @@ public final class StanchionNode implements AutoCloseable {
         serveSystemAccount();
         member.startReplica(); // waits until enough other nodes have reported their watermarks for this node
         member.startMonitors(healthCheck);
+        linkAssigner.start(timers);
         member.monitorHeaps(clients.leadership()::capMemory);
         member.join(); // waits until this node is a member
 
@@ -281,6 +308,11 @@ public final class StanchionNode implements AutoCloseable {
         clients.reconfigure(changed);
     }
 
+    /** Applies the settings of the links to other servers. Their addresses and names must be unchanged. Any thread. */
+    public void reconfigureLinks(NodeConfig changed) throws IOException {
+        serverLinks.reconfigure(changed.links());
+    }
+
     /** The port that clients connect to; 0 if they use an external NATS server. */
     public int clientPort() {
         return clients.gateway().port();
@@ -313,6 +345,8 @@ public final class StanchionNode implements AutoCloseable {
     public void drain(DrainDeadline drainDeadline) throws InterruptedException {
         healthCheck.markStopping();
         system.onLameDuck();
+        linkAssigner.handOver();
+        serverLinks.becomeLameDuck();
         new GracefulShutdown(
                         member::announceStopping,
                         clients.gateway(),

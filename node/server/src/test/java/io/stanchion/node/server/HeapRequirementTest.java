@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.config.loader.ConfigLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,11 +17,13 @@ class HeapRequirementTest {
     @TempDir
     Path directory;
 
-    private StreamingConfig config(String settings) throws Exception {
-        Path file = Files.writeString(directory.resolve("node.conf"), "streaming { store: memory, " + settings + " }");
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load("-c", file.toString()))
-                .config()
-                .streaming();
+    private NodeConfig config(String settings) throws Exception {
+        return load("streaming { store: memory, " + settings + " }");
+    }
+
+    private NodeConfig load(String text) throws Exception {
+        Path file = Files.writeString(directory.resolve("node.conf"), text);
+        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load("-c", file.toString())).config();
     }
 
     @Test
@@ -51,9 +52,16 @@ class HeapRequirementTest {
     }
 
     private NodeConfig withMaxPayload(String size) throws Exception {
-        Path file = Files.writeString(
-                directory.resolve("node.conf"), "max_payload: " + size + "\nstreaming { store: memory }");
-        return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load("-c", file.toString())).config();
+        return load("max_payload: " + size + "\nstreaming { store: memory }");
+    }
+
+    @Test
+    void shouldCountLinksOnlyIfThereAreSome() throws Exception {
+        NodeConfig hub = load("leafnodes { port: 7422 }");
+
+        assertThat(HeapRequirement.warning(config(""), 620 * MIB)).isEmpty();
+        assertThat(HeapRequirement.warning(hub, 620 * MIB)).isPresent();
+        assertThat(HeapRequirement.warning(hub, 910 * MIB)).isEmpty();
     }
 
     @Test

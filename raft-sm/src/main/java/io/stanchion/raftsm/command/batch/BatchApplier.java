@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.Refusal;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
@@ -54,9 +55,7 @@ public final class BatchApplier {
         List<Effect> effects = new ArrayList<>();
         for (CommandProto proto : batch.getCommandsList()) {
             Command command = CommandCodec.decode(proto);
-            Outcome outcome = StaleRequestFilter.isForReplacedSession(proto, batch.getLate(), state)
-                    ? StaleRequestFilter.refuse()
-                    : SessionOwners.apply(proto, command, context, state);
+            Outcome outcome = applyUnlessStale(proto, command, batch, context, state);
             if (command.mayChange()) {
                 state.comparison().changed();
             }
@@ -64,6 +63,16 @@ public final class BatchApplier {
             effects.addAll(outcome.effects());
         }
         return new Result(replies.build().toByteString(), effects);
+    }
+
+    private static Outcome applyUnlessStale(
+            CommandProto proto, Command command, Batch batch, ApplyContext context, MachineState state) {
+        if (!state.linkAssignments().admits(proto.getLinkEpoch())) {
+            return Outcome.refused(Refusal.Code.LINK_REASSIGNED);
+        }
+        return StaleRequestFilter.isForReplacedSession(proto, batch.getLate(), state)
+                ? StaleRequestFilter.refuse()
+                : SessionOwners.apply(proto, command, context, state);
     }
 
     /** Returns why the batch must not enter the log, in one sentence; empty if the batch is valid. */

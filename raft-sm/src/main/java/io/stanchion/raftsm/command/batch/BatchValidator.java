@@ -9,6 +9,7 @@ import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.raftsm.command.AppendChunk;
 import io.stanchion.raftsm.command.AppendLarge;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.ImportDurable;
 import io.stanchion.raftsm.command.ImportMessages;
@@ -55,6 +56,7 @@ final class BatchValidator {
             case PROGRESS -> ReportProgress.check(command.getProgress());
             case DEAD_LETTERS -> DeadLetter.check(command.getDeadLetters());
             case CONFIGURE -> validate(command.getConfigure().getSettings());
+            case ASSIGN_LINKS -> AssignLinks.check(command.getAssignLinks());
             case MOVE_DURABLE -> MoveDurable.check(command.getMoveDurable());
             case CREATE_CHANNEL -> command.getCreateChannel().getChannel().isEmpty() ? "a channel without a name" : "";
             case SET_CHANNEL_LIMITS ->

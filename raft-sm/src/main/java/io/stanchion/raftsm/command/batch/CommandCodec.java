@@ -5,6 +5,7 @@ import io.stanchion.proto.Login;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.CloseSubscriptionProto;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.DeleteChannelProto;
 import io.stanchion.proto.command.DeleteDurableProto;
 import io.stanchion.proto.command.HeartbeatProto;
 import io.stanchion.proto.command.OpenSessionProto;
@@ -17,6 +18,7 @@ import io.stanchion.raftsm.command.Ack;
 import io.stanchion.raftsm.command.Append;
 import io.stanchion.raftsm.command.AppendChunk;
 import io.stanchion.raftsm.command.AppendLarge;
+import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;
@@ -88,15 +90,12 @@ final class CommandCodec {
                         ReplicatedSettings.from(proto.getConfigure().getSettings()),
                         proto.getConfigure().getTerm());
             case TICK -> new Tick();
+            case ASSIGN_LINKS -> AssignLinks.from(proto.getAssignLinks());
             case EXPIRE_CHANNEL ->
                 new ExpireChannel(
                         proto.getExpireChannel().getChannel(),
                         proto.getExpireChannel().getChannelId());
-            case DELETE_CHANNEL ->
-                new DeleteChannel(
-                        proto.getDeleteChannel().getChannel(),
-                        proto.getDeleteChannel().getChannelId(),
-                        proto.getDeleteChannel().getForce());
+            case DELETE_CHANNEL -> deleteChannel(proto.getDeleteChannel());
             case PURGE_CHANNEL -> purgeChannel(proto.getPurgeChannel());
             case DELETE_DURABLE -> deleteDurable(proto.getDeleteDurable());
             case MOVE_DURABLE -> MoveDurable.from(proto.getMoveDurable());
@@ -123,6 +122,10 @@ final class CommandCodec {
         return proto.hasUpload() ? new AppendLarge(proto.getUpload(), message) : message;
     }
 
+    private static DeleteChannel deleteChannel(DeleteChannelProto proto) {
+        return new DeleteChannel(proto.getChannel(), proto.getChannelId(), proto.getForce());
+    }
+
     private static PurgeChannel purgeChannel(PurgeChannelProto proto) {
         return new PurgeChannel(proto.getChannel(), proto.getLast(), proto.getAgeNanos(), proto.getChannelId());
     }
@@ -145,7 +148,8 @@ final class CommandCodec {
                     publisher.getAdmin(),
                     Login.ofRestrictedUser(publisher.getRestrictedUser()),
                     publisher.getConnectedNanos(),
-                    publisher.getInstance()));
+                    publisher.getInstance(),
+                    publisher.getLinkEpoch()));
         }
         return new Append(proto.getChannel(), publishers, proto.getRecords());
     }
@@ -162,6 +166,7 @@ final class CommandCodec {
                 .setSource(proto.getSource())
                 .setUser(proto.getUser())
                 .setRestricted(proto.getRestricted())
+                .setBehindLink(proto.getBehindLink())
                 .addAllInboxPrefixes(proto.getInboxPrefixesList())
                 .build();
         return new OpenSession(session, proto.getReplaces());

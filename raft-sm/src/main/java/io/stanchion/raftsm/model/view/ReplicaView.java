@@ -5,6 +5,7 @@ import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.producer.LinkAssignment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,12 @@ public interface ReplicaView {
 
     /** Does not wait for apply. */
     ImportPhase importPhase();
+
+    /** The serving nodes of links. Does not wait for apply. */
+    List<LinkAssignment> linkAssignments();
+
+    /** The time of the first log entry in Unix nanoseconds, which is the same on all replicas; 0 until that entry is applied. */
+    long originNanos();
 
     /** The settings in force. They come from the leader, and may differ from this node's configuration. */
     ReplicatedSettings settings();

@@ -28,6 +28,10 @@ public final class StateQueries {
         return state.settings();
     }
 
+    public long originNanos() {
+        return state.originNanos();
+    }
+
     /** Scans all owners, unless {@code holdersMax} is 0. */
     public MemoryStatus memory(int holdersMax) {
         return state.budget().status(holdersMax);

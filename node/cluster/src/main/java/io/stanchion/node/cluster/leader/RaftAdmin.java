@@ -73,6 +73,15 @@ public final class RaftAdmin {
         return Followers.of(node, RaftAdminRequest.leading(node)).candidates(node::statsOf);
     }
 
+    /** Whether this node leads, and has waited in vain for an answer of that node. */
+    public boolean isSilent(String nodeId) {
+        try {
+            return Followers.of(node, RaftAdminRequest.leading(node)).contactWith(nodeId) == Followers.Contact.SILENT;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     // Members
 
     /**

@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.gateway.core.router.Peer;
+import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.node.peer.mesh.MessageContents;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -76,7 +76,7 @@ final class PrefetchBuffers {
                 if (destination == null) {
                     return false; // another user may listen to the inbox, and that must not count as a delivery
                 }
-                if (destination instanceof Peer.Path) {
+                if (destination instanceof NextHop.Path) {
                     return false; // the subscriber has moved, and a forwarded message could arrive after its redelivery
                 }
                 ByteBuf content = MessageContents.copyOf(message);

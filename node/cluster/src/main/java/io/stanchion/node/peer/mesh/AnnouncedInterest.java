@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.router.InterestListener;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.Interest;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subjects that this node's clients subscribe to in all accounts, with the number of subscriptions of each. The numbers are absolute, so a
+ * The subjects that this node's clients and leaf nodes subscribe to in all accounts, with the number of subscriptions of each. The numbers are absolute, so a
  * new link can send {@link #all()} and then every change: a change that is sent twice does no harm. Thread-safe; the routers report changes in
  * order.
  */
@@ -25,7 +26,7 @@ public final class AnnouncedInterest {
     private final List<Consumer<Interest>> links = new CopyOnWriteArrayList<>();
 
     private record Key(
-            String account, Subject pattern, @Nullable Subject queueGroup, Login login) {}
+            String account, Subject pattern, @Nullable Subject queueGroup, Login login, long link) {}
 
     /** Sends all later changes to this link, on the thread that made the change. */
     void addLink(Consumer<Interest> link) {
@@ -42,10 +43,12 @@ public final class AnnouncedInterest {
 
     /** Learns the interest in one account. */
     public InterestListener in(String account) {
-        return (pattern, queueGroup, login, count) -> onInterest(account, pattern, queueGroup, login, count);
+        return (pattern, queueGroup, login, origin, count) ->
+                onInterest(account, pattern, queueGroup, login, origin, count);
     }
 
-    private void onInterest(String account, Subject pattern, @Nullable Subject queueGroup, Login login, int count) {
+    private void onInterest(
+            String account, Subject pattern, @Nullable Subject queueGroup, Login login, Origin origin, int count) {
         Interest.Builder interest = Interest.newBuilder()
                 .setPattern(bytes(pattern))
                 .setUser(login.user())
@@ -57,8 +60,11 @@ public final class AnnouncedInterest {
         if (!account.equals(Account.GLOBAL)) {
             interest.setAccount(account);
         }
+        if (!origin.isClient()) {
+            interest.setOrigin(Origins.toProto(origin));
+        }
         Interest changed = interest.build();
-        Key key = new Key(account, pattern, queueGroup, login);
+        Key key = new Key(account, pattern, queueGroup, login, origin.link());
         if (count == 0) {
             present.remove(key);
         } else {

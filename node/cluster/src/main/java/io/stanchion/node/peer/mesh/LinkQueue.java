@@ -1,7 +1,7 @@
 package io.stanchion.node.peer.mesh;
 
 import com.google.protobuf.MessageLite;
-import io.stanchion.gateway.core.router.Peer;
+import io.stanchion.gateway.core.forwarding.NextHop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The queue of one stream to a peer. It holds changes of interest, routed messages and complete frames, in order. Each stream has a new
  * queue, so nothing of an old stream is repeated on the next one. Any thread adds; the thread of the link removes.
  */
-final class LinkQueue implements Peer.Path {
+final class LinkQueue implements NextHop.Path {
     /** Publishers that can wait are paused when the queue is fuller than this share of its limit. */
     private static final int WRITABLE_SHARE = 8;
 

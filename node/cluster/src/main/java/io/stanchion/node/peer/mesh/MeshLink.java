@@ -10,8 +10,11 @@ import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.NextHop;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Peer;
+import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.peer.PeerStatus;
@@ -55,6 +58,7 @@ public final class MeshLink implements AutoCloseable {
     private final String nodeId;
     private final ManagedChannel channel;
     private final AnnouncedInterest interest;
+    private final NodeFacts facts;
     private final long queuedBytesMax;
     private final Consumer<Interest> announcer = this::announce;
     private final EventLoop loop;
@@ -82,11 +86,13 @@ public final class MeshLink implements AutoCloseable {
             ManagedChannel channel,
             EventLoop loop,
             AnnouncedInterest interest,
+            NodeFacts facts,
             long queuedBytesMax) {
         this.self = self;
         this.nodeId = nodeId;
         this.channel = channel;
         this.interest = interest;
+        this.facts = facts;
         this.queuedBytesMax = queuedBytesMax;
         this.loop = loop;
         interest.addLink(announcer);
@@ -109,7 +115,7 @@ public final class MeshLink implements AutoCloseable {
     }
 
     /** The present connection; null while the peer is disconnected. */
-    Peer.@Nullable Path path() {
+    NextHop.@Nullable Path path() {
         return queue;
     }
 
@@ -165,16 +171,16 @@ public final class MeshLink implements AutoCloseable {
     }
 
     /** See {@link Peer#forward}. */
-    void forward(String account, Message message, List<Subject> queueGroups) {
+    void forward(String account, Message message, List<Subject> queueGroups, Origin origin) {
         LinkQueue open = queue;
         if (open != null && ChunkedBuffer.isChunked(message.content())) {
             RoutedMessage header =
-                    RoutedMessages.header(account, message, queueGroups).build();
+                    RoutedMessages.header(account, message, queueGroups, origin).build();
             ByteBuf content = message.content().retainedSlice();
             sent.addLarge(content.readableBytes());
             run(() -> offer(open, header, content));
         } else if (open != null) {
-            RoutedMessage routed = RoutedMessages.of(account, message, queueGroups);
+            RoutedMessage routed = RoutedMessages.of(account, message, queueGroups, origin);
             sent.add(routed);
             enqueue(open, routed);
         }
@@ -250,6 +256,7 @@ public final class MeshLink implements AutoCloseable {
         answered.send(MeshFrame.newBuilder()
                 .setClientUrls(self.get().clientUrlsProto())
                 .build());
+        answered.send(FactFrames.of(facts));
         InterestFrame.Builder all = InterestFrame.newBuilder();
         for (Interest present : interest.all()) {
             all.addInterest(present);

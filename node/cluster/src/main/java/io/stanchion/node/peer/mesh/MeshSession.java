@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.proto.Recipient;
@@ -119,6 +120,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
             case KEEP_ALIVE ->
                 mesh.clocks().heard(from.nodeId(), frame.getKeepAlive().getWallNanos());
             case CLIENT_URLS -> mesh.onClientUrls(this, from, LocalIdentity.addresses(frame.getClientUrls()));
+            case FACTS -> mesh.onFacts(this, from, frame.getFacts());
             case STATS -> mesh.onStats(this, from, NodeStats.of(frame.getStats()));
             default -> {
                 // a frame of a later version
@@ -174,7 +176,8 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
         List<Subject> groups = routed.getQueueGroupsCount() == 0
                 ? List.of()
                 : routed.getQueueGroupsList().stream().map(MeshLink::subject).toList();
-        mesh.routerOf(routed.getAccount()).deliverFromPeer(message, groups);
+        Origin origin = routed.hasOrigin() ? Origins.relayed(routed.getOrigin()) : Origin.MESH;
+        mesh.routerOf(routed.getAccount()).deliverFromPeer(message, groups, origin);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.stanchion.node.peer.mesh;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,8 @@ public record PeerInAccount(MeshLink link, String account) implements Peer {
     }
 
     @Override
-    public void forward(Message message, List<Subject> queueGroups) {
-        link.forward(account, message, queueGroups);
+    public void forward(Message message, List<Subject> queueGroups, Origin origin) {
+        link.forward(account, message, queueGroups, origin);
     }
 
     @Override

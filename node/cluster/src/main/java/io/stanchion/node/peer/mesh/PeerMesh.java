@@ -4,8 +4,10 @@ import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.NodeStats;
@@ -14,6 +16,7 @@ import io.stanchion.node.peer.PeerChannels;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.peer.FactsFrame;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
@@ -51,6 +54,7 @@ public final class PeerMesh implements AutoCloseable {
     private final Accounts accounts;
     private final Events events;
     private final AnnouncedInterest interest = new AnnouncedInterest();
+    private final NodeFacts facts = new NodeFacts();
     private final PeerChannels channels;
     private final long queuedBytesMax;
     private final Map<String, LinkedPeer> links = new ConcurrentSkipListMap<>();
@@ -106,6 +110,7 @@ public final class PeerMesh implements AutoCloseable {
         this.events = events;
         this.channels = channels;
         this.queuedBytesMax = queuedBytesMax;
+        facts.onOwnChange(this::announceFacts);
         listening.add(accounts.listen(account -> listening.add(account.router().listen(interest.in(account.name())))));
     }
 
@@ -125,7 +130,7 @@ public final class PeerMesh implements AutoCloseable {
             ManagedChannel channel = channels.to(nodeId);
             EventLoop loop = channels.loopTo(nodeId);
             if (channel != null && loop != null && !links.containsKey(nodeId)) {
-                MeshLink link = new MeshLink(() -> self, nodeId, channel, loop, interest, queuedBytesMax);
+                MeshLink link = new MeshLink(() -> self, nodeId, channel, loop, interest, facts, queuedBytesMax);
                 links.put(nodeId, new LinkedPeer(address, channel, link));
                 link.start();
             }
@@ -145,6 +150,7 @@ public final class PeerMesh implements AutoCloseable {
     }
 
     private void forgetInterest(MeshLink link) {
+        facts.setPeer(link.nodeId(), Map.of());
         accounts.all().forEach(account -> account.router().onPeerGone(new PeerInAccount(link, account.name())));
     }
 
@@ -278,12 +284,20 @@ public final class PeerMesh implements AutoCloseable {
                         MeshLink.subject(changed.getPattern()),
                         MeshLink.subjectOrNull(changed.getQueueGroup()),
                         Login.of(changed.getUser(), changed.getRestricted()),
+                        changed.hasOrigin() ? Origins.relayed(changed.getOrigin()) : Origin.MESH,
                         changed.getCount());
     }
 
     void onClientUrls(MeshSession session, MeshLink link, ClientAddresses addresses) {
         change(session, link, caller -> caller.withClients(addresses));
         publishUrls();
+    }
+
+    void onFacts(MeshSession session, MeshLink link, FactsFrame frame) {
+        change(session, link, caller -> {
+            facts.setPeer(link.nodeId(), FactFrames.valuesOf(frame));
+            return caller;
+        });
     }
 
     void onAcks(MeshSession session, MeshLink link, MeshFrame frame) {
@@ -353,6 +367,20 @@ public final class PeerMesh implements AutoCloseable {
         try {
             self = self.withClients(clients);
             send(MeshFrame.newBuilder().setClientUrls(self.clientUrlsProto()).build());
+        } finally {
+            announcing.unlock();
+        }
+    }
+
+    /** What this node and its peers tell each other for their links to other servers. */
+    public NodeFacts facts() {
+        return facts;
+    }
+
+    private void announceFacts() {
+        announcing.lock();
+        try {
+            send(FactFrames.of(facts));
         } finally {
             announcing.unlock();
         }

@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.peer.RoutedMessage;
@@ -43,14 +44,14 @@ final class RoutedMessages {
         return routed.build();
     }
 
-    static RoutedMessage of(String account, Message message, List<Subject> queueGroups) {
-        return header(account, message, queueGroups)
+    static RoutedMessage of(String account, Message message, List<Subject> queueGroups, Origin origin) {
+        return header(account, message, queueGroups, origin)
                 .setContent(bytes(message.content()))
                 .build();
     }
 
     /** All but the content. */
-    static RoutedMessage.Builder header(String account, Message message, List<Subject> queueGroups) {
+    static RoutedMessage.Builder header(String account, Message message, List<Subject> queueGroups, Origin origin) {
         RoutedMessage.Builder routed = RoutedMessage.newBuilder()
                 .setSubject(AnnouncedInterest.bytes(message.subject()))
                 .setHeaderBytes(message.headerBytes())
@@ -74,6 +75,9 @@ final class RoutedMessages {
         Subject reply = message.reply();
         if (reply != null) {
             routed.setReply(AnnouncedInterest.bytes(reply));
+        }
+        if (!origin.isClient()) {
+            routed.setOrigin(Origins.toProto(origin));
         }
         for (Subject group : queueGroups) {
             routed.addQueueGroups(AnnouncedInterest.bytes(group));

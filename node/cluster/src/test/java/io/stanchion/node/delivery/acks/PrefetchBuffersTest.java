@@ -9,6 +9,8 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.forwarding.NextHop;
+import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
@@ -172,7 +174,7 @@ class PrefetchBuffersTest {
         assertThat(received).isEmpty();
     }
 
-    private final class OtherNode implements Peer, Peer.Path {
+    private final class OtherNode implements Peer, NextHop.Path {
         @Override
         public String nodeId() {
             return "b";
@@ -184,13 +186,13 @@ class PrefetchBuffersTest {
         }
 
         @Override
-        public void forward(Message message, List<Subject> queueGroups) {
+        public void forward(Message message, List<Subject> queueGroups, Origin origin) {
             received.add(message.content().toString(StandardCharsets.UTF_8));
         }
 
         @Override
         public void forward(MessagePage page) {
-            page.forEach(message -> forward(message, List.of()));
+            page.forEach(message -> forward(message, List.of(), Origin.LOCAL));
         }
     }
 

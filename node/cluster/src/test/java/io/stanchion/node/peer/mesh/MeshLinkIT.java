@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.MeshNode;
@@ -44,6 +45,7 @@ class MeshLinkIT {
             Objects.requireNonNull(channels.to("b")),
             Objects.requireNonNull(channels.loopTo("b")),
             new AnnouncedInterest(),
+            new NodeFacts(),
             1 << 20);
     private Server peer;
 

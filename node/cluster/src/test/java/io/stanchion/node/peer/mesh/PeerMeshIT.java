@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.link.NodeFacts.Topic;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.peer.MeshCluster;
 import io.stanchion.node.peer.MeshNode;
@@ -90,6 +91,21 @@ class PeerMeshIT {
 
         assertThat(shop.texts()).containsExactly("for the shop", "from a node that came later");
         assertThat(global.texts()).containsExactly("for all");
+    }
+
+    @Test
+    void shouldTellFactsToPresentAndLaterNodesAndForgetThoseOfANodeThatIsGone() throws IOException {
+        a.mesh.facts().set(Topic.LEAF_URL, List.of("a:7422"));
+        c.mesh.facts().set(Topic.LEAF_URL, List.of("c:7422"));
+        cluster.settle();
+        assertThat(b.mesh.facts().ofOthers(Topic.LEAF_URL)).containsExactly("a:7422", "c:7422");
+
+        cluster.stop(c);
+        c = cluster.start("c");
+        cluster.awaitComplete();
+
+        assertThat(b.mesh.facts().ofOthers(Topic.LEAF_URL)).containsExactly("a:7422");
+        assertThat(c.mesh.facts().ofOthers(Topic.LEAF_URL)).containsExactly("a:7422");
     }
 
     @Test

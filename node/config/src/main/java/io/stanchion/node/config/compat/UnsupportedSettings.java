@@ -21,7 +21,6 @@ public final class UnsupportedSettings {
     private static final String DATABASE = "no effect here: messages are in a database that needs no such tuning";
     private static final String ONE_LOG =
             "no effect here: nodes share one log, and it is cut by size; see raft_log_budget";
-    private static final String MESH = "no effect here: the nodes of a cluster are linked automatically";
     private static final String NO_JETSTREAM =
             "JetStream is not supported; remove it, or run a nats-server beside this one";
 
@@ -31,6 +30,7 @@ public final class UnsupportedSettings {
         server();
         security();
         otherProtocols();
+        links();
         streaming();
         cluster();
         files();
@@ -121,11 +121,6 @@ public final class UnsupportedSettings {
     }
 
     private static void otherProtocols() {
-        String alone =
-                "nodes talk to nodes of their own cluster only; remove it, or serve an existing NATS network with"
-                        + " streaming.nats_server_url";
-        refuse(Section.TOP, "gateway", ValueTypes.ANYTHING, askedFor(alone, "name", "port", "listen", "gateways"));
-        refuse(Section.TOP, "leafnodes leaf", ValueTypes.ANYTHING, askedFor(alone, "port", "listen", "remotes"));
         refuse(
                 Section.TOP,
                 "jetstream",
@@ -144,12 +139,23 @@ public final class UnsupportedSettings {
         ALL.add(new UnsupportedSetting<>(ServerModes.ROUTES, false, always("")));
         ALL.add(new UnsupportedSetting<>(ServerModes.NATS_CLUSTER_LISTEN, false, always("")));
         ALL.add(new UnsupportedSetting<>(ServerModes.NATS_CLUSTER_ADVERTISE, false, always("")));
-        warnFlag("cluster_name", ValueTypes.TEXT, MESH);
-        warnFlag("connect_retries", ValueTypes.NUMBER, MESH);
-        warnFlag(
-                "no_advertise",
-                ValueTypes.BOOL,
-                "no effect here: all nodes are advertised; set client_advertise to an address that clients can reach");
+    }
+
+    private static void links() {
+        ValueType<ConfigValue> any = ValueTypes.ANYTHING;
+        for (Section in : List.of(Section.LEAFNODES, Section.GATEWAY, Section.ROUTES)) {
+            warn(in, "write_timeout", any, "no effect here: a server that misses the write_deadline loses its link");
+        }
+        for (Section in : List.of(Section.LEAFNODES, Section.ROUTES)) {
+            warn(in, "compression", any, asked("no effect here: links are not compressed"));
+        }
+        refuse(
+                Section.LEAFNODES,
+                "isolate_leafnode_interest isolate",
+                any,
+                asked("leaf nodes cannot be isolated from each other; remove it, and give them different accounts"));
+        warn(Section.ROUTES, "pool_size accounts", any, "no effect here: one connection carries all accounts");
+        warn(Section.ROUTES, "connect_backoff", ValueTypes.BOOL, on("no effect here: routes are dialled every second"));
     }
 
     private static void streaming() {

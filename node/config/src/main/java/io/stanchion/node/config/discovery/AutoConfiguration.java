@@ -12,7 +12,6 @@ import io.stanchion.node.config.settings.ServerModes;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
-import io.stanchion.node.config.settings.WebSocketSettings;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.HostPort;
@@ -20,7 +19,6 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -79,7 +77,8 @@ public final class AutoConfiguration {
                         ClusterSettings.BOOTSTRAP,
                         ClusterSettings.BOOTSTRAP_EXPECT,
                         ClusterSettings.BOOTSTRAP_WAIT,
-                        ClusterSettings.SEEDS)
+                        ClusterSettings.SEEDS,
+                        ClusterSettings.PEER_PORT)
                 .filter(setting -> !values.get(setting).equals(setting.defaultValue()))
                 .forEach(setting -> errors.warn(
                         values.locationOf(setting),
@@ -104,8 +103,7 @@ public final class AutoConfiguration {
                     "streaming.cluster.raft_port",
                     "cannot be " + raftPort() + " with the peer port " + peerPort() + "; set it to a free port");
         }
-        for (Setting<Integer> other :
-                List.of(Settings.PORT, Settings.HTTP_PORT, Settings.HTTPS_PORT, WebSocketSettings.PORT)) {
+        for (Setting<Integer> other : Settings.ports().keySet()) {
             int port = values.get(other);
             if (port == peerPort() || port == raftPort()) {
                 errors.add(
@@ -184,7 +182,9 @@ public final class AutoConfiguration {
      * differ, so the port is derived from that path. It stays the same if the disk is replaced.
      */
     private int peerPort() {
-        if (block.listen().port() != 0) {
+        if (values.isSet(ClusterSettings.PEER_PORT)) {
+            return values.get(ClusterSettings.PEER_PORT);
+        } else if (block.listen().port() != 0) {
             return block.listen().port();
         } else if (values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
             return NatsClusterBlock.DEFAULT_PORT;

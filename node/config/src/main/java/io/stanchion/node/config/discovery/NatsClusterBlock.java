@@ -79,6 +79,7 @@ final class NatsClusterBlock {
             }
             case "advertise", "cluster_advertise" -> advertise = address(entry);
             case "routes" -> seeds = addresses(textOf(entry.value()), entry.location(), "cluster.routes");
+            case "nats_routes" -> {} // false, or this block would be read as routes
             default ->
                 errors.warn(
                         entry.location(),

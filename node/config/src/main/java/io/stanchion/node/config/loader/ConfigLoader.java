@@ -7,6 +7,7 @@ import io.stanchion.node.config.Program;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.config.io.OldServerStore;
+import io.stanchion.node.config.link.RouteSettings;
 import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.EncryptionSettings;
 import io.stanchion.node.config.settings.LoginSettings;
@@ -179,6 +180,7 @@ public final class ConfigLoader {
         if (!errors.isIncomplete()) {
             values.check(() -> encryption.resolve(errors));
             values.check(() -> LoginSettings.adoptFlags(values, errors));
+            values.check(() -> RouteSettings.adoptFlags(values, errors));
             values.check(() -> OperatorSettings.settle(values));
             values.check(() -> PeerSecuritySettings.adoptEnvironment(values, environment));
             values.check(() -> SyslogSettings.settle(values, program));

@@ -2,6 +2,7 @@ package io.stanchion.node.config.loader;
 
 import io.stanchion.node.config.compat.PeersSuggestion;
 import io.stanchion.node.config.discovery.AutoConfiguration;
+import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.AccountSettings;
 import io.stanchion.node.config.settings.ChannelSections;
 import io.stanchion.node.config.settings.ClusterSettings;
@@ -11,7 +12,6 @@ import io.stanchion.node.config.settings.OperatorSettings;
 import io.stanchion.node.config.settings.PartitionSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
 import io.stanchion.node.config.settings.ServerTlsSettings;
-import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
 import io.stanchion.node.config.settings.StoreLimitSettings;
@@ -22,6 +22,7 @@ import io.stanchion.node.config.syntax.GoDuration;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.Peers;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ final class ConfigValidator {
         values.check(() -> LoginSettings.check(values, errors));
         values.check(() -> ServerTlsSettings.check(values, errors));
         values.check(() -> WebSocketSettings.check(values, errors));
+        LinkSettings.check(values, errors);
         values.check(() -> PeerSecuritySettings.checkFiles(values, errors));
         values.check(() -> PeerSecuritySettings.checkSecret(values, errors));
         values.check(this::checkCluster);
@@ -97,19 +99,17 @@ final class ConfigValidator {
     }
 
     private void checkOwnPorts() {
-        int clients = values.get(Settings.PORT);
-        int webSockets = values.get(WebSocketSettings.PORT);
-        for (Setting<Integer> other : List.of(Settings.HTTP_PORT, Settings.HTTPS_PORT, WebSocketSettings.PORT)) {
-            int port = values.get(other);
-            boolean isForWebSockets = port == webSockets && !other.equals(WebSocketSettings.PORT);
-            if (port > 0 && (port == clients || isForWebSockets)) {
+        Map<Integer, String> taken = new HashMap<>();
+        Settings.ports().forEach((setting, purpose) -> {
+            int port = values.get(setting);
+            String earlier = port > 0 ? taken.putIfAbsent(port, purpose) : null;
+            if (earlier != null && !earlier.equals(purpose)) { // two ports for monitoring have an error of their own
                 errors.add(
-                        values.locationOf(other),
-                        other.section().pathOf(other.name()),
-                        port + " is the port for " + (port == clients ? "clients" : "WebSockets")
-                                + " already; choose another");
+                        values.locationOf(setting),
+                        setting.section().pathOf(setting.name()),
+                        port + " is the port for " + earlier + " already; choose another");
             }
-        }
+        });
     }
 
     private void checkCluster() {
@@ -208,10 +208,8 @@ final class ConfigValidator {
     }
 
     private void checkOwnAddress(String key, Peers.Member self) {
-        checkOwnPort(key, self, values.get(Settings.PORT), "port for clients");
-        checkOwnPort(key, self, values.get(WebSocketSettings.PORT), "port for WebSockets");
-        checkOwnPort(key, self, values.get(Settings.HTTP_PORT), "port for monitoring");
-        checkOwnPort(key, self, values.get(Settings.HTTPS_PORT), "port for monitoring");
+        Settings.ports()
+                .forEach((setting, purpose) -> checkOwnPort(key, self, values.get(setting), "port for " + purpose));
     }
 
     private void checkOwnPort(String key, Peers.Member self, int port, String what) {

@@ -24,6 +24,7 @@ import io.stanchion.node.config.StreamingConfig.Heartbeats;
 import io.stanchion.node.config.StreamingConfig.Limits;
 import io.stanchion.node.config.StreamingConfig.LogBudget;
 import io.stanchion.node.config.discovery.AutoConfiguration;
+import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.AccountSettings;
 import io.stanchion.node.config.settings.AdminSettings;
 import io.stanchion.node.config.settings.ChannelSections;
@@ -84,6 +85,8 @@ final class NodeConfigBuilder {
         }
         return new NodeConfig(
                 gateway(),
+                LinkSettings.build(values),
+                LinkSettings.clusterName(values),
                 AccountSettings.build(values),
                 AdminSettings.build(values),
                 monitor(),
@@ -105,7 +108,7 @@ final class NodeConfigBuilder {
                         values.get(Settings.HOST),
                         port == 0 ? GatewayConfig.defaults().port() : port)
                 .clientAdvertise(values.get(Settings.CLIENT_ADVERTISE))
-                .names(serverName(), isClustered() ? values.get(Settings.CLUSTER_ID) : "")
+                .names(serverName(), clusterNameForClients())
                 .connectionsMax(values.get(Settings.MAX_CONNECTIONS))
                 .tracedBytesMax(values.get(Settings.MAX_TRACED_MSG_LEN))
                 .limits(limits())
@@ -115,10 +118,18 @@ final class NodeConfigBuilder {
                 .build();
     }
 
-    /** A cluster node uses its node ID as its server name. Empty if the server generates a name. */
+    private String clusterNameForClients() {
+        String ofLinks = LinkSettings.clusterName(values);
+        return ofLinks.isEmpty() && isClustered() ? values.get(Settings.CLUSTER_ID) : ofLinks;
+    }
+
+    /**
+     * Empty if the server generates a name. A cluster node uses its node ID, unless it has gateways or routes: the nodes of another cluster
+     * often have the same IDs.
+     */
     private String serverName() {
         String given = values.get(Settings.SERVER_NAME);
-        return given.isEmpty() && isClustered() ? nodeId() : given;
+        return given.isEmpty() && isClustered() && !LinkSettings.needUniqueName(values) ? nodeId() : given;
     }
 
     private ConnectionLimits limits() {
@@ -332,6 +343,11 @@ final class NodeConfigBuilder {
             addSection(Section.WEBSOCKET, "  ", lines);
             lines.add("}");
         }
+        for (Section block : LinkSettings.blocksInUse(values)) {
+            lines.add(block.path() + " {");
+            addSection(block, "  ", lines);
+            lines.add("}");
+        }
         lines.add("streaming {");
         addSection(Section.STREAMING, "  ", lines);
         if (values.isSet(ExternalSettings.NATS_SERVER)) {
@@ -373,10 +389,6 @@ final class NodeConfigBuilder {
     /** A setting that is split into two is shown as those two; an empty setting is omitted. */
     private boolean isShown(Setting<?> setting) {
         String shown = values.show(setting);
-        return !setting.names().isEmpty()
-                && !setting.equals(Settings.LISTEN)
-                && !setting.equals(WebSocketSettings.LISTEN)
-                && !shown.isEmpty()
-                && !shown.equals("\"\"");
+        return !setting.names().isEmpty() && !setting.isHostAndPort() && !shown.isEmpty() && !shown.equals("\"\"");
     }
 }

@@ -1,7 +1,11 @@
 package io.stanchion.node.config.loader;
 
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.node.config.compat.UnsupportedSetting;
 import io.stanchion.node.config.compat.UnsupportedSettings;
+import io.stanchion.node.config.link.LeafRemotesType;
+import io.stanchion.node.config.link.LeafSettings;
+import io.stanchion.node.config.link.RouteSettings;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.PermissionsReader;
 import io.stanchion.node.config.settings.AccountSettings;
@@ -10,12 +14,12 @@ import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
-import io.stanchion.node.config.settings.WebSocketSettings;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigMap;
 import io.stanchion.node.config.syntax.ConfigMap.Entry;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Block;
+import io.stanchion.node.config.syntax.ConfigValue.Scalar;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.syntax.Suggestions;
@@ -83,7 +87,9 @@ final class SectionReader {
 
     private void read(Section section, ConfigMap map, Entry entry) {
         String key = entry.key().toLowerCase(Locale.ROOT);
-        Section inner = Settings.blockIn(section, key);
+        boolean isRoutes =
+                section == Section.TOP && key.equals(Section.ROUTES.path()) && RouteSettings.areAskedFor(entry.value());
+        Section inner = isRoutes ? Section.ROUTES : Settings.blockIn(section, key);
         Optional<Setting<?>> setting = Settings.byName(section, key);
         Optional<UnsupportedSetting<?>> unsupported = UnsupportedSettings.byName(section, key);
         if (entry.value() instanceof Unreadable) {
@@ -131,8 +137,12 @@ final class SectionReader {
             values.put(setting, value, location);
             if (value instanceof HostPort address) {
                 readAddress(setting, address, location);
-            } else if (value instanceof Authorization || setting.equals(AccountSettings.ACCOUNTS)) {
+            } else if (value instanceof Authorization
+                    || value instanceof Permissions
+                    || setting.equals(AccountSettings.ACCOUNTS)) {
                 PermissionsReader.warnOfEmptyLists(entry.key(), entry.value(), errors);
+            } else if (setting.equals(LeafSettings.REMOTES)) {
+                LeafRemotesType.warnOfIgnoredKeys(entry.value(), errors);
             }
         } catch (InvalidValueException e) {
             report(setting, entry, e);
@@ -149,10 +159,11 @@ final class SectionReader {
 
     /** {@code listen} and {@code http} set host and port in one value; the last setting in the file wins. */
     private void readAddress(Setting<?> setting, HostPort address, SourceLocation location) {
-        if (setting.equals(Settings.LISTEN)) {
-            putAddress(Settings.HOST, Settings.PORT, address, location);
-        } else if (setting.equals(WebSocketSettings.LISTEN)) {
-            putAddress(WebSocketSettings.HOST, WebSocketSettings.PORT, address, location);
+        if (setting.isHostAndPort()) {
+            readPart(setting.section(), "port", String.valueOf(address.port()), location);
+            if (!address.host().isEmpty()) {
+                readPart(setting.section(), "host", address.host(), location);
+            }
         } else {
             values.put(
                     setting.equals(Settings.HTTPS) ? Settings.HTTPS_PORT : Settings.HTTP_PORT,
@@ -161,11 +172,8 @@ final class SectionReader {
         }
     }
 
-    private void putAddress(Setting<String> host, Setting<Integer> port, HostPort address, SourceLocation location) {
-        values.put(port, address.port(), location);
-        if (!address.host().isEmpty()) {
-            values.put(host, address.host(), location);
-        }
+    private void readPart(Section section, String key, String text, SourceLocation location) {
+        readSetting(Settings.byName(section, key).orElseThrow(), new Entry(key, location, new Scalar(location, text)));
     }
 
     private void reportUnknown(Section section, ConfigMap map, Entry entry) {

@@ -121,8 +121,8 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
         Limits limits = new Limits(
                 limit(block.take("max_connections max_conn", ValueTypes.NUMBER)),
                 limit(block.take("max_subscriptions max_subs", ValueTypes.NUMBER)),
-                limit(block.take("max_payload max_pay", ValueTypes.size(-1, Integer.MAX_VALUE))));
-        block.take("max_leafnodes max_leafs"); // there are none
+                limit(block.take("max_payload max_pay", ValueTypes.size(-1, Integer.MAX_VALUE))),
+                limit(block.take("max_leafnodes max_leafs", ValueTypes.NUMBER)));
         block.finish();
         return limits;
     }
@@ -174,5 +174,10 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
     @Override
     public String expected() {
         return "a block in { }, or a list of names";
+    }
+
+    @Override
+    public boolean holdsSecret() {
+        return true;
     }
 }

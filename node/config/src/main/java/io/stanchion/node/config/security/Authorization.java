@@ -66,7 +66,7 @@ public record Authorization(List<User> users, boolean isSingle, Duration timeout
         return "{ " + String.join(", ", parts) + " }";
     }
 
-    private static String show(SubjectRules rules) {
+    public static String show(SubjectRules rules) {
         List<SubjectRules.Entry> allowed = rules.allow();
         return "{ allow: " + (allowed == null ? "\">\"" : show(allowed)) + ", deny: " + show(rules.deny()) + " }";
     }

@@ -70,7 +70,7 @@ public final class AuthorizationType implements ValueType<Authorization> {
     }
 
     /** A number of seconds, also with a fraction, or a duration. */
-    static final class SecondsType implements ValueType<Duration> {
+    public static final class SecondsType implements ValueType<Duration> {
         @Override
         public Duration parse(String text) throws InvalidValueException {
             Duration duration;
@@ -109,5 +109,10 @@ public final class AuthorizationType implements ValueType<Authorization> {
     @Override
     public String expected() {
         return "a block in { }";
+    }
+
+    @Override
+    public boolean holdsSecret() {
+        return true;
     }
 }

@@ -61,4 +61,9 @@ public final class HttpAdminsType implements ValueType<List<User>> {
     public String expected() {
         return "a list like [{ user: admin, password: \"...\" }]";
     }
+
+    @Override
+    public boolean holdsSecret() {
+        return true;
+    }
 }

@@ -30,7 +30,7 @@ public final class PermissionsReader {
 
     private final List<Fault> faults;
 
-    PermissionsReader(List<Fault> faults) {
+    public PermissionsReader(List<Fault> faults) {
         this.faults = faults;
     }
 
@@ -61,7 +61,7 @@ public final class PermissionsReader {
         return answers != null && (answers.text() == null || !FeaturePredicate.isOff(answers));
     }
 
-    Permissions read(ConfigValue value) {
+    public Permissions read(ConfigValue value) {
         BlockReader block = new BlockReader(value, faults);
         ConfigValue channels = block.take(CHANNELS_KEY);
         // A user with channel permissions may do only what is listed.

@@ -19,7 +19,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a list {@code users}: that of the block {@code authorization}, or that of an account. */
-final class UsersReader {
+public final class UsersReader {
     /** Placeholder for an invalid password, so that it is not also reported as missing. */
     private static final Password REFUSED = Password.of("");
 
@@ -38,12 +38,14 @@ final class UsersReader {
         this.faults = faults;
     }
 
-    static @Nullable Password password(BlockReader block, String names) {
+    /** Takes a password from a block; null if the block has none. */
+    public static @Nullable Password password(BlockReader block, String names) {
         String text = block.takeText(names);
-        if (text == null) {
-            return null;
-        }
-        String key = names.split(" ", -1)[0];
+        return text == null ? null : password(block, names.split(" ", -1)[0], text);
+    }
+
+    /** Reports an unusable password as a fault of the block. */
+    public static Password password(BlockReader block, String key, String text) {
         if (text.equals(Secret.SHOWN)) {
             block.fault(key + ": these stars stand for a secret that was not shown; write the secret itself");
             return REFUSED;

@@ -94,12 +94,15 @@ public final class AccountSettings {
         }
     }
 
-    private static void checkName(Setting<?> setting, String name, SettingValues values, ConfigErrors errors) {
-        boolean isThere = name.isEmpty()
-                || name.equals(Account.GLOBAL)
+    /** Whether an account is built in or in the block {@code accounts}. */
+    public static boolean exists(String name, SettingValues values) {
+        return name.equals(Account.GLOBAL)
                 || name.equals(Account.SYSTEM)
                 || values.get(ACCOUNTS).contain(name);
-        if (!isThere) {
+    }
+
+    private static void checkName(Setting<?> setting, String name, SettingValues values, ConfigErrors errors) {
+        if (!name.isEmpty() && !exists(name, values)) {
             errors.add(
                     values.locationOf(setting),
                     setting.section().pathOf(setting.name()),
@@ -145,7 +148,7 @@ public final class AccountSettings {
     }
 
     /** All users that can log in with a name. */
-    static Stream<User> users(SettingValues values) {
+    public static Stream<User> users(SettingValues values) {
         Authorization authorization = values.find(Settings.AUTHORIZATION);
         return Stream.concat(
                 authorization == null ? Stream.empty() : authorization.users().stream(),

@@ -34,7 +34,7 @@ public final class AdminSettings {
     }
 
     /** Whether any port of this node, or the external NATS server, requires authentication. */
-    static boolean haveLogins(SettingValues values) {
+    public static boolean haveLogins(SettingValues values) {
         return values.isSet(HTTP_ADMINS)
                 || OperatorSettings.areOn(values)
                 || AccountSettings.users(values).findAny().isPresent()

@@ -42,6 +42,8 @@ public final class ClusterSettings {
             List.of(),
             "without peers: host:port,... of nodes to join, instead of routes",
             "cluster_seeds");
+    public static final Setting<Integer> PEER_PORT = cluster(
+            "peer_port", ValueTypes.PEER_PORT, 0, "without peers: port for the other nodes, instead of the route port");
     public static final Setting<Integer> RAFT_PORT = cluster(
             "raft_port",
             ValueTypes.PEER_PORT,
@@ -109,6 +111,7 @@ public final class ClusterSettings {
             BOOTSTRAP_EXPECT,
             BOOTSTRAP_WAIT,
             SEEDS,
+            PEER_PORT,
             RAFT_PORT,
             CLUSTER_LISTEN,
             ELECTION_TIMEOUT_MIN,

@@ -72,7 +72,7 @@ public final class OperatorSettings {
 
     private OperatorSettings() {}
 
-    static boolean areOn(SettingValues values) {
+    public static boolean areOn(SettingValues values) {
         return !values.get(OPERATORS).isEmpty();
     }
 

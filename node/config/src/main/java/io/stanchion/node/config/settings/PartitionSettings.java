@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.partition.PatternSet;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
+import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.type.ValueTypes;
@@ -45,8 +46,15 @@ public final class PartitionSettings {
                         .toList()),
                 values,
                 errors);
+        boolean hasLinks = LinkSettings.areOn(values);
+        if (hasLinks && !values.get(AccountSettings.MORE_STREAMING).isEmpty()) {
+            errors.add(
+                    values.locationOf(AccountSettings.MORE_STREAMING),
+                    "streaming.more_accounts: a partition with links has streaming in one account; remove this setting,"
+                            + " or partitioning");
+        }
         if (values.get(ClusterSettings.ALLOW_ADD_REMOVE_NODE)
-                && ExternalSettings.build(values).isOn()) {
+                && (hasLinks || ExternalSettings.build(values).isOn())) {
             errors.add(
                     values.locationOf(ClusterSettings.ALLOW_ADD_REMOVE_NODE),
                     "allow_add_remove_node: every partition would obey the same request; remove it, and use"

@@ -122,8 +122,8 @@ public final class ServerModes {
                 && !FaultToleranceSettings.hasStandbys(values)) {
             errors.add(
                     values.locationOf(setting),
-                    key + "routes to other NATS servers are not supported; remove them, list all nodes in"
-                            + " streaming.cluster.peers, or serve an existing NATS network with streaming.nats_server_url");
+                    key + "routes are off unless the block cluster has nats_routes: true; add that if they lead to"
+                            + " nats-server. If they lead to other streaming servers, list all nodes in streaming.cluster.peers");
         }
     }
 
@@ -141,7 +141,7 @@ public final class ServerModes {
                                     ? "no effect here: the nodes in streaming.cluster.peers are linked automatically"
                                     : FaultToleranceSettings.hasStandbys(values)
                                             ? "no effect here: the members of the group probe each other through nats_server_url"
-                                            : "no effect here: this is a single server, which does not listen for routes"));
+                                            : "no effect here: this is a single server, which does not listen for routes without nats_routes: true"));
         }
     }
 }

@@ -1,12 +1,10 @@
 package io.stanchion.node.config.settings;
 
 import io.stanchion.node.config.ReloadScope;
-import io.stanchion.node.config.security.AccountsType;
-import io.stanchion.node.config.security.AuthorizationType;
-import io.stanchion.node.config.security.HttpAdminsType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +27,9 @@ public record Setting<T>(
     public enum Section {
         TOP(""),
         WEBSOCKET("websocket"),
+        LEAFNODES("leafnodes"),
+        GATEWAY("gateway"),
+        ROUTES("cluster"),
         STREAMING("streaming"),
         STORE_LIMITS("streaming.store_limits"),
         FILE_OPTIONS("streaming.file_options"),
@@ -48,6 +49,11 @@ public record Setting<T>(
             return path;
         }
 
+        /** Whether the setting with this full name configures links to other NATS servers. */
+        public static boolean isOfLinks(String key) {
+            return Stream.of(LEAFNODES, GATEWAY, ROUTES).anyMatch(block -> key.startsWith(block.path + "."));
+        }
+
         public String pathOf(String key) {
             return path.isEmpty() ? key : path + "." + key;
         }
@@ -59,7 +65,7 @@ public record Setting<T>(
         return of(section, ReloadScope.RESTART, names, type, preset, about, flags);
     }
 
-    static <T> Setting<T> of(
+    public static <T> Setting<T> of(
             Section section,
             ReloadScope scope,
             String names,
@@ -88,16 +94,17 @@ public record Setting<T>(
 
     /** Whether its text may hold a password, a token or a key. */
     public boolean isSecret() {
-        return type == ValueTypes.SECRET
-                || type == ValueTypes.NATS_URLS
-                || type instanceof AuthorizationType
-                || type instanceof HttpAdminsType
-                || type instanceof AccountsType;
+        return type.holdsSecret();
     }
 
     /** Secret settings, and unsupported settings whose value is never read: a route URL may contain credentials. */
     public boolean mayHoldSecret() {
         return isSecret() || type == ValueTypes.ANYTHING;
+    }
+
+    /** Whether this is a key {@code listen} that sets the keys {@code host} and {@code port} of its block. */
+    public boolean isHostAndPort() {
+        return type == ValueTypes.HOST_PORT && name().equals("listen");
     }
 
     public boolean isBoolean() {

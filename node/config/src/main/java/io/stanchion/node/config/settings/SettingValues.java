@@ -27,7 +27,7 @@ public final class SettingValues {
     }
 
     /** Resets the setting to unset. */
-    void forget(Setting<?> setting) {
+    public void forget(Setting<?> setting) {
         held.remove(setting);
     }
 

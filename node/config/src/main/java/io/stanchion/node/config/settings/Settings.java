@@ -3,6 +3,7 @@ package io.stanchion.node.config.settings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
+import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.TlsType;
@@ -14,6 +15,7 @@ import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -316,6 +318,7 @@ public final class Settings {
 
     static {
         TABLE.addAll(ClusterSettings.ALL);
+        TABLE.addAll(LinkSettings.ALL);
     }
 
     /** All of them, in the order of this table. */
@@ -324,7 +327,19 @@ public final class Settings {
     /** Blocks inside of blocks. */
     private static final Map<Section, Map<String, Section>> BLOCKS = Map.of(
             Section.TOP,
-                    Map.of("streaming", Section.STREAMING, "websocket", Section.WEBSOCKET, "ws", Section.WEBSOCKET),
+                    Map.of(
+                            "streaming",
+                            Section.STREAMING,
+                            "websocket",
+                            Section.WEBSOCKET,
+                            "ws",
+                            Section.WEBSOCKET,
+                            "leafnodes",
+                            Section.LEAFNODES,
+                            "leaf",
+                            Section.LEAFNODES,
+                            "gateway",
+                            Section.GATEWAY),
             Section.WEBSOCKET, Map.of(),
             Section.STREAMING,
                     Map.of(
@@ -366,6 +381,17 @@ public final class Settings {
     /** Null if this is no block. */
     public static @Nullable Section blockIn(Section section, String key) {
         return BLOCKS.getOrDefault(section, Map.of()).get(key);
+    }
+
+    /** The ports of a node besides those for the other nodes, each with the words that complete "the port for". */
+    public static Map<Setting<Integer>, String> ports() {
+        Map<Setting<Integer>, String> ports = new LinkedHashMap<>();
+        ports.put(PORT, "clients");
+        ports.put(WebSocketSettings.PORT, "WebSockets");
+        ports.put(HTTP_PORT, "monitoring");
+        ports.put(HTTPS_PORT, "monitoring");
+        ports.putAll(LinkSettings.ports());
+        return ports;
     }
 
     public static Optional<Setting<?>> byFlag(String flag) {

@@ -55,6 +55,11 @@ public record LimitType<T extends Comparable<T>>(ValueType<T> type, T zero, Stri
     }
 
     @Override
+    public boolean holdsSecret() {
+        return type.holdsSecret();
+    }
+
+    @Override
     public String expected() {
         return type.expected();
     }

@@ -12,6 +12,11 @@ public interface ValueType<T> {
     /** Completes "must be" in an error message. */
     String expected();
 
+    /** Whether a value may hold a password, a token or a key, which {@link #show} leaves out. */
+    default boolean holdsSecret() {
+        return false;
+    }
+
     default T read(ConfigValue value) throws InvalidValueException {
         String text = value.text();
         if (text == null) {

@@ -98,6 +98,11 @@ public final class ValueTypes {
         public String expected() {
             return "text";
         }
+
+        @Override
+        public boolean holdsSecret() {
+            return true;
+        }
     }
 
     /** Comma-separated URLs, or a list of URLs. Each may contain credentials, so error messages never quote the value. */
@@ -133,6 +138,11 @@ public final class ValueTypes {
         @Override
         public String expected() {
             return "URLs of NATS servers, like \"nats://10.0.0.1:4222,nats://10.0.0.2:4222\"";
+        }
+
+        @Override
+        public boolean holdsSecret() {
+            return true;
         }
     }
 

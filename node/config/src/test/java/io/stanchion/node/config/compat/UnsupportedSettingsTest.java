@@ -132,7 +132,8 @@ class UnsupportedSettingsTest {
             %s { store_dir: x } | jetstream | JetStream is not supported
             %s: false | jetstream | effective
             %s { routes: ["nats://x:6222"] } | cluster | streaming.cluster.peers
-            %s { port: 7422 } | leafnodes leaf gateway | cluster only
+            %s { port: 7422 } | leafnodes leaf | effective
+            %s { port: 7222, name: east } | gateway | effective
             %s { port: 7422 } | mqtt | MQTT clients
             %s { port: 7422 } | websocket ws | no_tls: true
             %s { port: 7422, no_tls: true } | websocket ws | effective
@@ -223,7 +224,7 @@ class UnsupportedSettingsTest {
                 "jetstream {}",
                 "jetstream: enabled",
                 "trusted_keys: [OABC]",
-                "leafnodes { remotes: [{ url: \"nats://x\" }] }",
+                "leafnodes { remotes: [{ url: \"nats://x\", hub: true }] }",
                 "mqtt { port: 80 }"
             })
     void shouldRefuseWhatItDoesNotHave(String line) throws Exception {

@@ -44,6 +44,22 @@ class PartitionSettingsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            account: A, more_accounts: [B]          | streaming in one account
+            cluster { allow_add_remove_node: true } | every partition would obey
+            """)
+    void shouldRefuseWhatDoesNotWorkBetweenLinkedPartitions(String setting, String error) throws IOException {
+        String text = """
+                accounts { A {}, B {} }
+                leafnodes { port: 7422 }
+                streaming { partitioning: true, store_limits { channels { a: {} } }, %s }
+                """.formatted(setting);
+
+        assertThat(errorsOf(Files.writeString(directory.resolve("partition.conf"), text)))
+                .contains(error);
+    }
+
     private static String errorsOf(Path file) {
         try {
             new ConfigLoader(Program.STANCHION).load("-c", file.toString());

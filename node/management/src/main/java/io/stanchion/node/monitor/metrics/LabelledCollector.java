@@ -53,6 +53,7 @@ final class LabelledCollector implements MultiCollector {
                 clientAuthorityEnd(),
                 Instant::getEpochSecond);
         largeMessages(families);
+        new LinkMetrics(node.network(), families).collect();
         boolean isOn = nodeInfo.metricsMax() > 0 && node.outdatedReason().isEmpty();
         List<ChannelStatus> channels =
                 isOn ? node.replica().channels(0, Integer.MAX_VALUE).items() : List.of();

@@ -53,7 +53,7 @@ public final class AccountPages {
                 false,
                 true,
                 false,
-                0,
+                node.network().leafNodes(account.name()),
                 clients.size(),
                 clients.stream().mapToLong(ConnectionStatus::subscriptions).sum(),
                 account.imports().stream().map(ImportDetail::of).iterator());

@@ -1,6 +1,7 @@
 package io.stanchion.node.monitor.page;
 
 import io.stanchion.gateway.connection.status.AccountStatus;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.node.monitor.page.Query.BadQueryException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,10 +23,11 @@ public final class AccountStatistics {
     public Page accounts(Query query) throws BadQueryException {
         boolean withUnused = query.flag("unused");
         String name = query.text("acc");
+        NetworkStatus network = node.network();
         List<AccountStats> found = node.connections().accounts().stream()
                 .filter(account -> withUnused || account.connections() > 0)
                 .filter(account -> name.isEmpty() || account.name().equals(name))
-                .map(AccountStats::of)
+                .map(account -> AccountStats.of(account, network))
                 .toList();
         return JsonRecords.page(new Accstatz(nodeInfo.names().serverId(), clock.instant(), found));
     }
@@ -43,13 +45,14 @@ public final class AccountStatistics {
             Traffic sent,
             Traffic received,
             long slowConsumers) {
-        public static AccountStats of(AccountStatus account) {
+        public static AccountStats of(AccountStatus account, NetworkStatus network) {
+            int leafNodes = network.leafNodes(account.name());
             return new AccountStats(
                     account.name(),
                     account.name(),
                     account.connections(),
-                    0,
-                    account.connections(),
+                    leafNodes,
+                    account.connections() + leafNodes,
                     account.subscriptions(),
                     new Traffic(account.outMessages(), account.outBytes()),
                     new Traffic(account.inMessages(), account.inBytes()),

@@ -177,7 +177,9 @@ public final class ConnectionPages {
                 Uptime.print(idle(status, now)),
                 Usage.of(status),
                 login,
-                subjects.stream().map(interest -> shown(interest.subject())).iterator(),
+                subjects.stream()
+                        .map(interest -> shown(interest.subject(), node))
+                        .iterator(),
                 details.stream().map(this::interest).iterator());
     }
 
@@ -185,13 +187,13 @@ public final class ConnectionPages {
      * A subject as the pages show it: without the name of an inbox while some users are restricted. A user who knows the inbox of another
      * client can impersonate that client.
      */
-    private String shown(String subject) {
+    static String shown(String subject, NodeView node) {
         return node.authenticator().hasRestrictedUser() ? INBOX.matcher(subject).replaceFirst("$1hidden") : subject;
     }
 
     private Interest interest(InterestStatus status) {
         return new Interest(
-                shown(status.subject()),
+                shown(status.subject(), node),
                 status.queueGroup(),
                 status.sid(),
                 status.messages(),

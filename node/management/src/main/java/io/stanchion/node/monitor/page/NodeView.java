@@ -5,6 +5,7 @@ import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -122,6 +123,11 @@ public interface NodeView {
 
     /** The other nodes of the cluster, connected or not. */
     List<PeerStatus> peers();
+
+    /** The links to other NATS servers. */
+    default NetworkStatus network() {
+        return NetworkStatus.NONE;
+    }
 
     StanCounters streaming();
 

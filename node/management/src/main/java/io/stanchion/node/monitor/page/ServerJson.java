@@ -6,16 +6,22 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.link.status.LinkTotals;
+import io.stanchion.gateway.link.status.LinkTraffic;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.WebSocketConfig;
+import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.HandshakeRules;
-import io.stanchion.node.peer.PeerStatus;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of the pages of {@link ServerPages}, for {@link JsonRecords}. Timeouts and intervals are in nanoseconds, or in seconds as a double. */
@@ -92,7 +98,76 @@ final class ServerJson {
     /** A feature that is off or not supported, as an empty object. */
     record Off() implements Section {}
 
-    record Cluster(String name, List<String> urls) implements Section {}
+    /**
+     * @param urls the other nodes of this cluster, and the configured routes
+     * @param remotes the configured routes with their state; not in nats-server
+     */
+    record Cluster(
+            String name,
+            @Nullable String addr,
+            @Nullable Integer clusterPort,
+            @JsonUnwrapped @Nullable LinkSecurity security,
+            List<String> urls,
+            @JsonInclude(NON_EMPTY) List<Remote> remotes)
+            implements Section {}
+
+    /** The settings of leaf nodes or gateways. */
+    @JsonInclude(NON_EMPTY)
+    record Links(
+            String name,
+            String host,
+            @JsonInclude(NON_DEFAULT) int port,
+            @JsonUnwrapped @Nullable LinkSecurity security,
+            String advertise,
+            List<Remote> remotes,
+            List<Remote> gateways,
+            @JsonInclude(NON_DEFAULT) boolean rejectUnknown)
+            implements Section {
+        static Section of(LinkServiceStatus service) {
+            boolean isLeaf = service.protocol() == LinkProtocol.LEAF;
+            boolean listens = service.port() > 0;
+            return new Links(
+                    service.name(),
+                    listens ? service.host() : "",
+                    service.port(),
+                    listens ? LinkSecurity.of(service) : null,
+                    service.advertise(),
+                    isLeaf ? Remote.of(service) : List.of(),
+                    isLeaf ? List.of() : Remote.of(service),
+                    service.rejectsUnknown());
+        }
+    }
+
+    record LinkSecurity(
+            double authTimeout,
+            double tlsTimeout,
+            @JsonInclude(NON_DEFAULT) boolean tlsRequired,
+            @JsonInclude(NON_DEFAULT) boolean tlsVerify) {
+        static LinkSecurity of(LinkServiceStatus service) {
+            TlsSettings tls = Objects.requireNonNullElse(service.tls(), TlsSettings.OFF);
+            return new LinkSecurity(
+                    (service.authTimeoutMillis() > 0 ? service.authTimeoutMillis() : Authenticator.TIMEOUT_MILLIS)
+                            / 1000.0,
+                    tls.timeoutMillis() / 1000.0,
+                    tls.isOn(),
+                    tls.isOn() && tls.clientCertificate() != TlsSettings.ClientCertificate.NONE);
+        }
+    }
+
+    /** @param connected not in nats-server */
+    @JsonInclude(NON_EMPTY)
+    record Remote(String name, String localAccount, List<String> urls, boolean connected) {
+        static List<Remote> of(LinkServiceStatus service) {
+            boolean isLeaf = service.protocol() == LinkProtocol.LEAF;
+            return service.remotes().stream()
+                    .map(remote -> new Remote(
+                            isLeaf ? "" : remote.name(),
+                            isLeaf ? remote.name() : "",
+                            remote.urls(),
+                            remote.isConnected()))
+                    .toList();
+        }
+    }
 
     record WebSocket(
             String host,
@@ -143,74 +218,51 @@ final class ServerJson {
             long staleConnections,
             long stalledClients,
             long subscriptions) {
-        static Counters of(GatewayMetrics gateway, long peers) {
+        static Counters of(GatewayMetrics gateway, long peers, NetworkStatus network) {
+            long routes = peers + network.totals(LinkProtocol.ROUTE).open();
+            LinkTraffic links = network.traffic();
             return new Counters(
                     gateway.connections(),
                     gateway.connectionsTotal(),
-                    peers,
-                    peers,
-                    0,
+                    routes,
+                    routes,
+                    network.totals(LinkProtocol.LEAF).open(),
+                    gateway.inMessages() + links.inMessages(),
+                    gateway.inBytes() + links.inBytes(),
                     gateway.inMessages(),
                     gateway.inBytes(),
-                    gateway.inMessages(),
-                    gateway.inBytes(),
+                    gateway.outMessages() + links.outMessages(),
+                    gateway.outBytes() + links.outBytes(),
                     gateway.outMessages(),
                     gateway.outBytes(),
-                    gateway.outMessages(),
-                    gateway.outBytes(),
-                    gateway.slowConsumers(),
-                    gateway.staleConnections(),
+                    ByKind.slowConsumers(gateway, network).sum(),
+                    ByKind.staleConnections(gateway, network).sum(),
                     0,
                     gateway.subscriptions());
         }
     }
 
     record ByKind(long clients, long routes, long gateways, long leafs) {
-        static ByKind ofClients(long clients) {
-            return new ByKind(clients, 0, 0, 0);
+        static ByKind slowConsumers(GatewayMetrics gateway, NetworkStatus network) {
+            return of(gateway.slowConsumers(), network, LinkTotals::slowConsumers);
+        }
+
+        static ByKind staleConnections(GatewayMetrics gateway, NetworkStatus network) {
+            return of(gateway.staleConnections(), network, LinkTotals::staleConnections);
+        }
+
+        private static ByKind of(long clients, NetworkStatus network, ToLongFunction<LinkTotals> count) {
+            return new ByKind(
+                    clients,
+                    count.applyAsLong(network.totals(LinkProtocol.ROUTE)),
+                    count.applyAsLong(network.totals(LinkProtocol.SUPER_CLUSTER)),
+                    count.applyAsLong(network.totals(LinkProtocol.LEAF)));
+        }
+
+        long sum() {
+            return clients + routes + gateways + leafs;
         }
     }
-
-    record Routez(String serverId, String serverName, Instant now, int numRoutes, List<Route> routes) {}
-
-    record Route(
-            int rid,
-            String remoteId,
-            String remoteName,
-            boolean didSolicit,
-            boolean isConfigured,
-            String ip,
-            int port,
-            @Nullable Instant start,
-            @Nullable String uptime,
-            long pendingSize,
-            long inMsgs,
-            long outMsgs,
-            long inBytes,
-            long outBytes) {
-        static Route of(int number, PeerStatus peer, Instant now) {
-            Instant start = peer.since();
-            return new Route(
-                    number,
-                    peer.nodeId(),
-                    peer.nodeId(),
-                    true,
-                    true,
-                    peer.host(),
-                    peer.port(),
-                    start,
-                    start == null ? null : Uptime.print(Duration.between(start, now)),
-                    peer.pendingBytes(),
-                    peer.received().messages(),
-                    peer.sent().messages(),
-                    peer.received().bytes(),
-                    peer.sent().bytes());
-        }
-    }
-
-    record Gatewayz(String serverId, Instant now, Off outboundGateways, Off inboundGateways) {}
-
-    record Leafz(String serverId, Instant now, int leafnodes, List<String> leafs) {}
 
     record Jsz(
             int memory,

@@ -2,6 +2,9 @@ package io.stanchion.node.monitor.page;
 
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
@@ -12,19 +15,18 @@ import io.stanchion.node.monitor.page.ServerJson.ByKind;
 import io.stanchion.node.monitor.page.ServerJson.Cluster;
 import io.stanchion.node.monitor.page.ServerJson.Counters;
 import io.stanchion.node.monitor.page.ServerJson.Features;
-import io.stanchion.node.monitor.page.ServerJson.Gatewayz;
 import io.stanchion.node.monitor.page.ServerJson.Identity;
 import io.stanchion.node.monitor.page.ServerJson.Jsz;
-import io.stanchion.node.monitor.page.ServerJson.Leafz;
 import io.stanchion.node.monitor.page.ServerJson.Limits;
+import io.stanchion.node.monitor.page.ServerJson.LinkSecurity;
+import io.stanchion.node.monitor.page.ServerJson.Links;
 import io.stanchion.node.monitor.page.ServerJson.Off;
+import io.stanchion.node.monitor.page.ServerJson.Remote;
 import io.stanchion.node.monitor.page.ServerJson.Resources;
-import io.stanchion.node.monitor.page.ServerJson.Route;
-import io.stanchion.node.monitor.page.ServerJson.Routez;
+import io.stanchion.node.monitor.page.ServerJson.Section;
 import io.stanchion.node.monitor.page.ServerJson.Tls;
 import io.stanchion.node.monitor.page.ServerJson.Varz;
 import io.stanchion.node.monitor.page.ServerJson.WebSocket;
-import io.stanchion.node.peer.PeerStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -33,8 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The pages of nats-server about the server itself and its routes. */
+/** The pages of nats-server about the server itself. */
 public final class ServerPages {
     private final NodeInfo nodeInfo;
     private final NodeInfo.Monitor monitor;
@@ -110,20 +113,21 @@ public final class ServerPages {
     public Page server() {
         Instant now = clock.instant();
         GatewayMetrics gateway = node.gateway();
+        NetworkStatus network = node.network();
         return JsonRecords.page(new Varz(
                 identity(),
                 limits(),
-                features(),
+                features(network),
                 nodeInfo.start(),
                 now,
                 Uptime.print(Duration.between(nodeInfo.start(), now)),
                 Resources.ofThisProcess(),
-                Counters.of(gateway, node.connectedPeers()),
+                Counters.of(gateway, node.connectedPeers(), network),
                 requests.get(),
                 node.configLoadTime(),
                 node.accounts().system().name(),
-                ByKind.ofClients(gateway.slowConsumers()),
-                ByKind.ofClients(gateway.staleConnections())));
+                ByKind.slowConsumers(gateway, network),
+                ByKind.staleConnections(gateway, network)));
     }
 
     private Identity identity() {
@@ -160,15 +164,15 @@ public final class ServerPages {
                 limits.pendingMaxBytes());
     }
 
-    private Features features() {
+    private Features features(NetworkStatus network) {
         WebSocketConfig webSocket = node.webSocket();
         ServerTls tls = node.tls();
         TlsSettings settings = tls == null ? TlsSettings.OFF : tls.settings();
         Off off = new Off();
         return new Features(
-                nodeInfo.isClustered() ? cluster() : off,
-                off,
-                off,
+                cluster(network.service(LinkProtocol.ROUTE).orElse(null)),
+                network.service(LinkProtocol.SUPER_CLUSTER).map(Links::of).orElse(off),
+                network.service(LinkProtocol.LEAF).map(Links::of).orElse(off),
                 off,
                 off,
                 webSocket.isOn() ? WebSocket.of(webSocket) : off,
@@ -176,32 +180,17 @@ public final class ServerPages {
                 TimeUnit.MILLISECONDS.toNanos(node.limits().writeDeadlineMillis()));
     }
 
-    private Cluster cluster() {
-        List<String> urls = node.peers().stream()
-                .map(peer -> new NodeInfo.Address(peer.host(), peer.port()).toString())
-                .toList();
-        return new Cluster(nodeInfo.names().clusterId(), urls);
-    }
-
-    /** Shows the connections to the other nodes as routes. */
-    public Page routes() {
-        Instant now = clock.instant();
-        List<Route> routes = new ArrayList<>();
-        for (PeerStatus peer : node.peers()) {
-            if (peer.isConnected()) {
-                routes.add(Route.of(routes.size() + 1, peer, now));
-            }
+    private Section cluster(@Nullable LinkServiceStatus routes) {
+        List<String> urls = new ArrayList<>();
+        node.peers().forEach(peer -> urls.add(new NodeInfo.Address(peer.host(), peer.port()).toString()));
+        if (routes == null) {
+            return nodeInfo.isClustered()
+                    ? new Cluster(nodeInfo.names().clusterId(), null, null, null, urls, List.of())
+                    : new Off();
         }
-        return JsonRecords.page(
-                new Routez(nodeInfo.names().serverId(), nodeInfo.names().serverName(), now, routes.size(), routes));
-    }
-
-    public Page gateways() {
-        return JsonRecords.page(new Gatewayz(nodeInfo.names().serverId(), clock.instant(), new Off(), new Off()));
-    }
-
-    public Page leafs() {
-        return JsonRecords.page(new Leafz(nodeInfo.names().serverId(), clock.instant(), 0, List.of()));
+        routes.remotes().forEach(remote -> urls.addAll(remote.urls()));
+        return new Cluster(
+                routes.name(), routes.host(), routes.port(), LinkSecurity.of(routes), urls, Remote.of(routes));
     }
 
     public Page jetStream() {

@@ -42,6 +42,11 @@ export function askServer() {
   return request('streaming/serverz', {signal: AbortSignal.timeout(30_000)});
 }
 
+/** Asks for a page of nats-server, such as `varz`. */
+export function askPage(path) {
+  return request(path, {signal: AbortSignal.timeout(30_000)});
+}
+
 /** Asks for what only operators may see. */
 export function look(word, parameters = {}) {
   return send(`${word}?${new URLSearchParams(parameters)}`, {headers: identity()});

@@ -6,6 +6,7 @@ import {addKeys, ChannelView, channelLink, consumerCard, PROGRESS} from './chann
 import {findOperator, operator} from './dialogs.js';
 import {h, reconcile, setClass, setText, Table} from './dom.js';
 import {channelRate, note, showFigures} from './figures.js';
+import {findLinks, isInTrouble, linkTable} from './links.js';
 import {consumerName, count, counted, duration, name, rate, size} from './text.js';
 
 const PAUSE_MILLIS = 2_000;
@@ -17,7 +18,7 @@ const ATTENTION_SHOWN = 3;
 const FAR_BEHIND_MILLIS = 60_000;
 
 const byId = id => document.getElementById(id);
-const facts = {server: {}, nodes: [], leader: '', channels: [], consumers: [], clients: [], leftOut: 0};
+const facts = {server: {}, nodes: [], leader: '', channels: [], consumers: [], clients: [], links: [], hasLinks: false, leftOut: 0};
 
 const LISTS = {
   channels: {
@@ -58,7 +59,8 @@ const LISTS = {
       {title: 'Heartbeats missed', kind: 'number minor', text: client => count(client.heartbeats_missed), order: client => client.heartbeats_missed},
       {title: '', kind: 'number', text: () => 'Disconnect\u2026', press: client => disconnect(client.client_id, client.subscriptions)}
     ], client => client.client_id, 'No streaming client is connected.')
-  }
+  },
+  links: {title: 'Links', table: linkTable}
 };
 
 /** The greatest lag among the consumers of each channel, offline durables included. */
@@ -119,6 +121,7 @@ function showTabs() {
   }
   Object.keys(LISTS).forEach((id, i) => {
     setText(tabs.children[i].lastChild, count(facts[id].length));
+    tabs.children[i].hidden = id === 'links' && !facts.hasLinks;
     if (id === list) {
       tabs.children[i].setAttribute('aria-current', 'page');
     } else {
@@ -194,10 +197,12 @@ function showAttention() {
       (card, consumer) => card.show(consumer));
   setText(section.children[2], listed.length > ATTENTION_SHOWN ? `and ${listed.length - ATTENTION_SHOWN} more; sort the consumers by state or lag to see them` : '');
 
+  const badLinks = facts.links.filter(isInTrouble).length;
   const troubles = [
     ...isAnswered || isStandby() ? [] : ['no answer'],
     ...facts.leader || facts.nodes.length === 0 ? [] : ['no leader'],
     ...sick > 0 ? [`${counted(sick, 'node')} in trouble`] : [],
+    ...badLinks > 0 ? [`${counted(badLinks, 'link')} in trouble`] : [],
     ...stuck.length > 0 ? [`${counted(stuck.length, 'consumer')} stuck`] : []
   ];
   const warnings = [
@@ -215,8 +220,11 @@ function showAttention() {
 // Questions to the node
 
 async function look() {
-  const [server, cluster, channels, consumers, clients] = await Promise.allSettled(
-      [askServer(), ask('cluster'), ask('channels'), ask('durables', {explained: true}), ask('clients')]);
+  const [server, cluster, channels, consumers, clients, links] = await Promise.allSettled(
+      [askServer(), ask('cluster'), ask('channels'), ask('durables', {explained: true}), ask('clients'), findLinks()]);
+  if (links.status === 'fulfilled') {
+    Object.assign(facts, {links: links.value ?? [], hasLinks: links.value !== null});
+  }
   facts.server = server.value ?? {};
   if (isStandby()) {
     Object.assign(facts, {nodes: [], channels: [], consumers: [], clients: []});

@@ -8,6 +8,7 @@ import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ResolverConfig;
 import io.stanchion.node.resolver.AccountResolver;
+import io.stanchion.node.server.link.NodeLinks;
 import io.stanchion.node.task.PeriodicTask;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls the certificate, key and CA files of all ports and of {@code resolver_tls}, and reloads those that have changed. It never reads the
+ * Polls the certificate, key and CA files of all ports, of links and of {@code resolver_tls}, and reloads those that have changed. It never reads the
  * configuration file, which an operator may be editing. It has a thread of its own, because a mounted secret can block. Thread-safe.
  */
 public final class CertificateReloader implements AutoCloseable {
@@ -25,6 +26,7 @@ public final class CertificateReloader implements AutoCloseable {
 
     private final WatchedFiles clientFiles;
     private final WatchedFiles webSocketFiles;
+    private final WatchedFiles linkFiles;
     private final WatchedFiles peerFiles;
     private final WatchedFiles resolverFiles;
     private final ResolverConfig resolverConfig;
@@ -43,6 +45,7 @@ public final class CertificateReloader implements AutoCloseable {
         this.clientFiles = new WatchedFiles("tls", config.gateway().tls().files());
         this.webSocketFiles = new WatchedFiles(
                 "websocket.tls", config.gateway().webSocket().tls().files());
+        this.linkFiles = new WatchedFiles("links", config.links().tlsFiles());
         this.peerFiles = new WatchedFiles(
                 "streaming.cluster.tls", config.cluster().security().files());
         this.resolverConfig = config.accounts().resolver();
@@ -54,10 +57,12 @@ public final class CertificateReloader implements AutoCloseable {
      *
      * @param resolver null without an operator
      */
-    public void start(NatsServer gateway, ClusterLinks links, @Nullable AccountResolver resolver) {
+    public void start(
+            NatsServer gateway, ClusterLinks links, NodeLinks serverLinks, @Nullable AccountResolver resolver) {
         Runnable poll = () -> {
             poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
             poll(webSocketFiles, gateway.clientPort(ConnectionType.WEBSOCKET));
+            linkFiles.poll(serverLinks.tlsFiles(), serverLinks::reloadTls);
             pollPeerFiles(links);
             if (resolver != null) {
                 resolverFiles.poll(resolverConfig.tlsFiles(), resolver::renewCertificates);

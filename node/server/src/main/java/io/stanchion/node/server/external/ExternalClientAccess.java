@@ -10,6 +10,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.node.raft.RaftNode;
+import io.stanchion.node.task.DoublingTimeout;
 import io.stanchion.node.task.PeriodicTask;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
@@ -65,7 +66,7 @@ public final class ExternalClientAccess implements ClientAccess {
     private volatile boolean mustProbe;
     private volatile boolean serves;
     private volatile boolean closed;
-    private final Timeout disconnectTimeout = new Timeout();
+    private final DoublingTimeout disconnectTimeout = new DoublingTimeout();
     private volatile boolean heard = true;
 
     /**
@@ -346,36 +347,6 @@ public final class ExternalClientAccess implements ClientAccess {
                     .isEmpty();
         } catch (IOException e) {
             return false;
-        }
-    }
-
-    /**
-     * How long a leader waits for its connection before it transfers leadership. The time doubles, because the other nodes may have no
-     * connection either.
-     */
-    private static final class Timeout {
-        private static final long NANOS_MIN = 2_000_000_000L;
-        private static final long NANOS_MAX = 60_000_000_000L;
-
-        private long nanos = NANOS_MIN;
-        private long sinceNanos;
-        private boolean waits;
-
-        boolean isExpired(boolean isWaiting, long nowNanos) {
-            if (!isWaiting) {
-                waits = false;
-                return false;
-            }
-            if (!waits) {
-                waits = true;
-                sinceNanos = nowNanos;
-            }
-            if (nowNanos - sinceNanos < nanos) {
-                return false;
-            }
-            waits = false;
-            nanos = Math.min(NANOS_MAX, nanos * 2);
-            return true;
         }
     }
 }

@@ -105,7 +105,7 @@ public final class PartitionClaim implements AutoCloseable {
         this.answers = OverlapResponder.start(subjects, nats, thread, node.serverId(), new OwnChannels());
     }
 
-    Partition partition() {
+    public Partition partition() {
         return partition;
     }
 
@@ -185,7 +185,9 @@ public final class PartitionClaim implements AutoCloseable {
         } else if (!isChecking && !isRejected && !partition.channels().covers(configured)) {
             PatternSet wanted = configured;
             claimed = wanted;
-            onResult(check.claim(wanted, PATIENCE_MILLIS), overlap -> onClaimed(wanted, overlap, onServable));
+            // The check publishes to one of its channels. Without an external server, the own service would answer.
+            PatternSet added = wanted.notCoveredBy(partition.channels());
+            onResult(check.claim(added, PATIENCE_MILLIS), overlap -> onClaimed(wanted, overlap, onServable));
         } else if (!isChecking && isRunning && System.nanoTime() - announceNanos >= 0) {
             announceNanos = System.nanoTime() + ANNOUNCE_NANOS;
             onResult(check.announce(partition.channels()), this::report);
@@ -229,6 +231,7 @@ public final class PartitionClaim implements AutoCloseable {
     private void serve(PatternSet channels) {
         partition.own(channels);
         isRunning = true;
+        announceNanos = System.nanoTime(); // the followers wait for the list
         log.info("STREAM: this partition serves the channels {}", channels);
         firstDecision.countDown();
     }

@@ -1,0 +1,143 @@
+package io.stanchion.testkit;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Forwards connections to a loopback port, and can cut or stall them. Thread-safe; each connection has two threads of its own. */
+public final class TcpProxy implements AutoCloseable {
+    private static final int BACKLOG = 50;
+    private static final int BUFFER_BYTES = 64 * 1024;
+
+    private enum State {
+        OPEN,
+        STALLED,
+        CUT
+    }
+
+    private final ServerSocket listener;
+    private final int targetPort;
+    private final Set<Socket> sockets = new HashSet<>();
+    private State state = State.OPEN;
+
+    private TcpProxy(int targetPort) throws IOException {
+        this.listener = new ServerSocket(LoopbackPorts.free(1), BACKLOG, InetAddress.getLoopbackAddress());
+        this.targetPort = targetPort;
+    }
+
+    /** The target need not listen yet. */
+    public static TcpProxy to(int targetPort) throws IOException {
+        TcpProxy proxy = new TcpProxy(targetPort);
+        proxy.spawn(proxy::acceptAll);
+        return proxy;
+    }
+
+    public int port() {
+        return listener.getLocalPort();
+    }
+
+    /** Closes all connections, and each new one until {@link #heal}. Bytes in transit are lost. */
+    public synchronized void cut() {
+        enter(State.CUT);
+        Set.copyOf(sockets).forEach(this::disconnect);
+    }
+
+    /** Holds back all bytes and disconnects until {@link #heal}, like a network that drops every packet. */
+    public void stall() {
+        enter(State.STALLED);
+    }
+
+    public void heal() {
+        enter(State.OPEN);
+    }
+
+    private synchronized void enter(State next) {
+        state = next;
+        notifyAll();
+    }
+
+    private void acceptAll() {
+        while (!listener.isClosed()) {
+            try {
+                Socket client = listener.accept();
+                spawn(() -> serve(client));
+            } catch (IOException e) {
+                // closed, which ends the loop
+            }
+        }
+    }
+
+    private void serve(Socket client) {
+        Socket target = new Socket();
+        try {
+            register(client, target);
+            target.connect(new InetSocketAddress(listener.getInetAddress(), targetPort));
+            spawn(() -> forward(target, client));
+            forward(client, target);
+        } catch (IOException e) {
+            disconnect(client);
+            disconnect(target);
+        }
+    }
+
+    private synchronized void register(Socket client, Socket target) throws IOException {
+        if (state == State.CUT) {
+            throw new IOException("the proxy is cut");
+        }
+        sockets.add(client);
+        sockets.add(target);
+    }
+
+    private void forward(Socket from, Socket to) {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        try {
+            to.setTcpNoDelay(true);
+            InputStream in = from.getInputStream();
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                awaitEndOfStall();
+                to.getOutputStream().write(buffer, 0, count);
+            }
+        } catch (IOException e) {
+            // one side is gone; the other side learns of it below
+        }
+        awaitEndOfStall();
+        disconnect(from);
+        disconnect(to);
+    }
+
+    private synchronized void awaitEndOfStall() {
+        try {
+            while (state == State.STALLED) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void disconnect(Socket socket) {
+        sockets.remove(socket);
+        try {
+            socket.close();
+        } catch (IOException e) {
+            // it is unusable either way
+        }
+    }
+
+    private void spawn(Runnable task) {
+        Thread thread = new Thread(task, "tcp-proxy-" + port());
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        cut();
+    }
+}

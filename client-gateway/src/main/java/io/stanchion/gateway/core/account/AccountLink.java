@@ -1,0 +1,162 @@
+package io.stanchion.gateway.core.account;
+
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.ForwardingTable;
+import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.forwarding.InterestFilter;
+import io.stanchion.gateway.core.forwarding.LinkInterestListener;
+import io.stanchion.gateway.core.forwarding.LinkPeer;
+import io.stanchion.gateway.core.forwarding.ServiceMode;
+import io.stanchion.gateway.core.router.RouterLink;
+import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.proto.Login;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One link to another NATS server, in one account. The link reports what the other server sends, and learns what to announce. It needs no
+ * knowledge of other links, nodes or accounts. Thread-safe.
+ */
+public final class AccountLink implements AutoCloseable {
+    private final Account account;
+    private final LinkPeer peer;
+    private final RouterLink link;
+
+    /** Guarded by this, like the next two fields. */
+    private List<ImportedStreamLink> imports = List.of();
+
+    /** The sum of all results of {@link #onInterest}. */
+    private long reportedBytes;
+
+    private boolean isClosed;
+
+    AccountLink(Account account, Hop kind, String spokeCluster, Login login, LinkPeer peer) {
+        this.account = account;
+        this.peer = peer;
+        this.link = new RouterLink(account.router(), kind, spokeCluster, login, peer);
+    }
+
+    public Account account() {
+        return account;
+    }
+
+    public Hop kind() {
+        return link.kind();
+    }
+
+    /**
+     * Sets what the other server has announced. A repeated announcement changes nothing, and an invalid pattern is ignored.
+     *
+     * @param queueGroup null for plain subscriptions
+     * @param weight the number of members, or 1 for plain subscriptions; 0 withdraws
+     * @return the change in the heap that the link's interest takes; the caller charges and limits it
+     */
+    public long onInterest(Subject pattern, @Nullable Subject queueGroup, int weight) {
+        return onInterest(pattern, queueGroup, "", weight);
+    }
+
+    /** For a route, which names the spoke cluster that the interest comes from. */
+    public synchronized long onInterest(
+            Subject pattern, @Nullable Subject queueGroup, String spokeCluster, int weight) {
+        int change = link.onInterest(pattern, queueGroup, spokeCluster, weight);
+        long bytes = link.interestBytes();
+        for (ImportedStreamLink imported : imports) {
+            imported.onInterestChanged(pattern, queueGroup, change);
+            bytes += imported.interestBytes();
+        }
+        long unreported = bytes - reportedBytes;
+        reportedBytes = bytes;
+        return unreported;
+    }
+
+    /** Delivers a message of the other server to the plain subscribers, and to one member of each named group. Its sender is the link. */
+    public void deliver(Message message, List<Subject> queueGroups) {
+        link.deliver(message, null, queueGroups, "");
+    }
+
+    /** For a route, which names the spoke cluster that the message comes from. */
+    public void deliver(Message message, List<Subject> queueGroups, String spokeCluster) {
+        link.deliver(message, null, queueGroups, spokeCluster);
+    }
+
+    /**
+     * Delivers with a match that the caller has already looked up.
+     *
+     * @param match a current match of the account's router for the message's subject
+     * @param spokeCluster empty for that of the link
+     */
+    public void deliver(Message message, SubjectMatch match, List<Subject> queueGroups, String spokeCluster) {
+        link.deliver(message, match, queueGroups, spokeCluster);
+    }
+
+    /** Calls the listener for all present interest before this method returns, and then for every change. May be called once. */
+    public void announce(InterestFilter filter, LinkInterestListener listener) {
+        link.announce(filter, listener, false);
+    }
+
+    /** Like {@link #announce}, with one sum for each spoke cluster and one for all other subscriptions. */
+    public void announceBySpoke(InterestFilter filter, LinkInterestListener listener) {
+        link.announce(filter, listener, true);
+    }
+
+    /** Announces the difference before it returns. */
+    public void changeFilter(InterestFilter filter) {
+        link.changeFilter(filter);
+    }
+
+    public ServiceMode serviceMode() {
+        return link.serviceMode();
+    }
+
+    /** Announces the difference before it returns. */
+    public void setServiceMode(ServiceMode mode) {
+        link.setServiceMode(mode);
+    }
+
+    /** Whether the other server has announced plain interest in exactly this pattern. Takes no lock. */
+    public boolean hasAnnounced(Subject pattern) {
+        return link.hasAnnounced(pattern);
+    }
+
+    /** The number of announcements of the other server. */
+    public int interestCount() {
+        return link.interestCount();
+    }
+
+    /** The announcements of the other server, for monitoring: each is a pattern, followed by the name of its queue group if it has one. */
+    public List<String> interestList() {
+        return link.interest().keySet().stream()
+                .map(key ->
+                        key.queueGroup() == null ? key.pattern().toString() : key.pattern() + " " + key.queueGroup())
+                .toList();
+    }
+
+    /** Subscribes to the account's current stream imports, if the other server does not apply them itself. */
+    synchronized void subscribeToImports() {
+        if (isClosed || !ForwardingTable.allows(kind(), Scope.IMPORT)) {
+            return;
+        }
+        imports.forEach(ImportedStreamLink::close);
+        imports = account.streams().stream()
+                .map(stream -> new ImportedStreamLink(stream, kind(), peer))
+                .toList();
+        link.interest().forEach((key, weight) -> {
+            for (ImportedStreamLink imported : imports) {
+                imported.onInterestChanged(key.pattern(), key.queueGroup(), weight);
+            }
+        });
+    }
+
+    /** Ends the announcements, and forgets the interest of the other server. Idempotent. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        account.detach(this);
+        link.close();
+        imports.forEach(ImportedStreamLink::close);
+        imports = List.of();
+        reportedBytes = 0;
+    }
+}

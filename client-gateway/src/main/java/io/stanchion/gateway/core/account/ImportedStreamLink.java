@@ -1,0 +1,74 @@
+package io.stanchion.gateway.core.account;
+
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.forwarding.LinkPeer;
+import io.stanchion.gateway.core.router.RouterLink;
+import io.stanchion.proto.Login;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The interest of a leaf link in one imported stream. In the exporting account it appears as a link of the same kind, so the forwarding
+ * table applies there, too: a hub with links to three nodes gets each message once. Guarded by the lock of its {@link AccountLink}; any
+ * thread sends.
+ */
+final class ImportedStreamLink implements LinkPeer {
+    private final ImportedStream stream;
+    private final LinkPeer peer;
+    private final RouterLink inExporter;
+
+    /** Several patterns of the link can cover the same part of the import. */
+    private final Map<RouterLink.Key, Long> weights = new HashMap<>();
+
+    ImportedStreamLink(ImportedStream stream, Hop kind, LinkPeer peer) {
+        this.stream = stream;
+        this.peer = peer;
+        this.inExporter = new RouterLink(stream.exporter(), kind, "", Login.FOREIGN, this);
+    }
+
+    /** @param change the difference to the previous weight of this pattern of the importing account */
+    void onInterestChanged(Subject pattern, @Nullable Subject queueGroup, int change) {
+        Subject exported = change == 0 ? null : stream.exportedPattern(pattern);
+        if (exported == null) {
+            return;
+        }
+        RouterLink.Key key = new RouterLink.Key(exported, queueGroup, "");
+        long weight = weights.merge(key, (long) change, Long::sum);
+        if (weight == 0) {
+            weights.remove(key);
+        }
+        inExporter.onInterest(exported, queueGroup, "", weight);
+    }
+
+    long interestBytes() {
+        return inExporter.interestBytes();
+    }
+
+    void close() {
+        inExporter.close();
+    }
+
+    @Override
+    public boolean accepts(Message message) {
+        return stream.exports(message) && peer.accepts(stream.imported(message));
+    }
+
+    @Override
+    public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
+        peer.send(stream.imported(message), queueGroups, "");
+    }
+
+    @Override
+    public boolean isWritable() {
+        return peer.isWritable();
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return peer.roundTripNanos();
+    }
+}

@@ -1,0 +1,76 @@
+package io.stanchion.gateway.core.router;
+
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.proto.Recipient;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the subscriber of an inbox, for {@link Router#destination}. Clients of this cluster come before subscribers behind links. */
+final class Destinations {
+    private Destinations() {}
+
+    static @Nullable Object find(InterestTrie trie, Subject subject, @Nullable Recipient recipient) {
+        Object found = firstPlain(List.of(trie.exactly(subject)), recipient);
+        if (found == null) {
+            List<Interests> matching = trie.matchByPattern(subject);
+            found = firstPlain(matching, recipient);
+            if (found == null) {
+                found = firstGroup(matching, recipient);
+            }
+        }
+        if (found instanceof LinkInterest linked) {
+            return linked.destination();
+        }
+        return found instanceof Peer peer ? peer.path() : found;
+    }
+
+    /** A {@link LocalInterest}, or else a {@link Peer}, or else a {@link LinkInterest}. */
+    private static @Nullable Object firstPlain(List<Interests> patterns, @Nullable Recipient recipient) {
+        Peer peer = null;
+        for (Interests interests : patterns) {
+            LocalInterest local = interests.plain().firstFor(recipient);
+            if (local != null) {
+                return local;
+            }
+            for (RemoteInterest remote : interests.remote()) {
+                if (peer == null && remote.queueGroup() == null && remote.receivesFor(recipient)) {
+                    peer = remote.peer();
+                }
+            }
+        }
+        return peer == null ? firstLinked(patterns, each -> each.queueGroup() == null, recipient) : peer;
+    }
+
+    /** The name of a queue group, which stays the same object while the group has members; or else a {@link LinkInterest}. */
+    private static @Nullable Object firstGroup(List<Interests> patterns, @Nullable Recipient recipient) {
+        for (Interests interests : patterns) {
+            for (GroupInterest group : interests.groups()) {
+                if (group.members().firstFor(recipient) != null) {
+                    return group.name();
+                }
+            }
+            for (RemoteInterest remote : interests.remote()) {
+                Subject name = remote.queueGroup();
+                if (name != null && remote.receivesFor(recipient)) {
+                    return Objects.requireNonNull(interests.group(name)).name();
+                }
+            }
+        }
+        return firstLinked(patterns, each -> each.queueGroup() != null, recipient);
+    }
+
+    private static @Nullable LinkInterest firstLinked(
+            List<Interests> patterns, Predicate<LinkInterest> isWanted, @Nullable Recipient recipient) {
+        for (Interests interests : patterns) {
+            for (LinkInterest each : interests.links().all()) {
+                if (isWanted.test(each) && each.receivesFor(recipient)) {
+                    return each;
+                }
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,191 @@
+package io.stanchion.gateway.core.router;
+
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.ForwardingTable;
+import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.gateway.core.forwarding.NextHop;
+import io.stanchion.gateway.core.forwarding.Origin;
+import io.stanchion.gateway.core.forwarding.ReplyPrefix;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ChargedMap;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replies of one account that travel by their {@link ReplyPrefix} instead of by interest. Thread-safe.
+ *
+ * <p>The requester's node adds the prefix while the subscription of the reply is new. The responder's node hides the prefix from its
+ * subscribers, remembers it, and adds it to their answers. A routed reply goes to one next hop only, because the permissions of other
+ * subscribers are written for the subject without the prefix.
+ */
+final class RoutedReplies {
+    /** As in nats-server: after this time, the interest in a reply subject is expected to have arrived everywhere. */
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final int REMEMBERED_MAX = 100_000;
+    private static final int ENTRY_BYTES = 24;
+
+    private final InterestTable table;
+    private final LongSupplier nanoTime;
+
+    /** By the reply without the prefix; ordered by expiry. Guarded by this. */
+    private final ChargedMap<Remembered> remembered =
+            new ChargedMap<>(REMEMBERED_MAX, entry -> ENTRY_BYTES + entry.routed.heapBytes());
+
+    /** Guarded by this. */
+    private long latestNanos;
+
+    private volatile boolean isRemembering;
+
+    /** Null unless this node belongs to a super-cluster. */
+    private volatile @Nullable Subject ownPrefix;
+
+    private record Remembered(Subject routed, long sinceNanos) {}
+
+    RoutedReplies(InterestTable table, Charge charge, LongSupplier nanoTime) {
+        this.table = table;
+        this.nanoTime = nanoTime;
+        remembered.reset(charge);
+    }
+
+    void accept(Subject prefix) {
+        ownPrefix = prefix;
+        table.announceToMesh(ReplyPrefix.patternOfServer(prefix), null, () -> 1);
+    }
+
+    /** The request as another cluster gets it. */
+    Message forOtherCluster(Message request) {
+        Subject prefix = ownPrefix;
+        Subject reply = request.reply();
+        return prefix == null || reply == null || ReplyPrefix.isIn(reply) || !hasNewSubscription(reply)
+                ? request
+                : request.withSubjects(request.subject(), ReplyPrefix.add(prefix, reply));
+    }
+
+    private boolean hasNewSubscription(Subject reply) {
+        long now = nanoTime.getAsLong();
+        Interests interests = table.trie().match(reply);
+        for (LocalInterest[] chunk : interests.plain().chunks()) {
+            for (LocalInterest local : chunk) {
+                if (now - local.sinceNanos() < WINDOW_NANOS) {
+                    return true;
+                }
+            }
+        }
+        for (LinkInterest linked : interests.links().all()) {
+            if (linked.origin().hop() == Hop.LEAF && now - linked.sinceNanos() < WINDOW_NANOS) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * The request as the subscribers of this node get it. The prefix of a leaf node is not remembered: a leaf node has only the rights of a
+     * user, and must not divert the messages of other users.
+     */
+    Message forSubscribers(Message request, Subject routed, Origin origin) {
+        Subject reply = ReplyPrefix.strip(routed);
+        if (!origin.isFromLeaf()) {
+            remember(reply, routed);
+        }
+        return request.withSubjects(request.subject(), reply);
+    }
+
+    private synchronized void remember(Subject reply, Subject routed) {
+        latestNanos = nanoTime.getAsLong();
+        remembered.put(reply, new Remembered(routed, latestNanos));
+        isRemembering = true;
+    }
+
+    /** Whether {@link #tryAnswer} can succeed. Takes no lock. */
+    boolean isRemembering() {
+        return isRemembering;
+    }
+
+    /** Sends a message of this node towards the requester, if it answers a recent request with a prefix. */
+    boolean tryAnswer(Message answer) {
+        Subject routed = recall(answer.subject());
+        if (routed == null || table.trie().exactly(answer.subject()).hasClients()) {
+            return false; // an inbox with a subscriber in this cluster is not the inbox of a remote requester
+        }
+        return tryForward(answer.withSubjects(routed, answer.reply()), Origin.LOCAL);
+    }
+
+    private synchronized @Nullable Subject recall(Subject reply) {
+        Remembered known = remembered.get(reply);
+        return known == null || nanoTime.getAsLong() - known.sinceNanos >= WINDOW_NANOS ? null : known.routed;
+    }
+
+    synchronized void removeExpired() {
+        if (!isRemembering) {
+            return;
+        }
+        long now = nanoTime.getAsLong();
+        if (now - latestNanos >= WINDOW_NANOS) {
+            remembered.clear();
+            isRemembering = false;
+        } else {
+            remembered.removeOldestWhile(entry -> now - entry.sinceNanos >= WINDOW_NANOS);
+        }
+    }
+
+    /**
+     * Passes on a routed reply that a link or another node has sent.
+     *
+     * @return the reply without its prefix if this node must publish it; otherwise null
+     */
+    @Nullable
+    Message receive(Message routed, Origin origin) {
+        Subject subject = routed.subject();
+        Subject prefix = ownPrefix;
+        boolean isForThisNode = prefix != null && subject.startsWith(prefix);
+        if (!isForThisNode && tryForward(routed, origin)) {
+            return null;
+        }
+        return isForThisCluster(subject) || origin.hop() == Hop.LEAF
+                ? routed.withSubjects(ReplyPrefix.strip(subject), routed.reply())
+                : null;
+    }
+
+    private boolean isForThisCluster(Subject routed) {
+        Subject prefix = ownPrefix;
+        return prefix != null && ReplyPrefix.isSameCluster(prefix, routed);
+    }
+
+    private boolean tryForward(Message routed, Origin origin) {
+        NextHop next = isForThisCluster(routed.subject()) ? server(routed, origin) : cluster(routed, origin);
+        if (next != null) {
+            next.forward(routed, List.of(), origin);
+        }
+        return next != null;
+    }
+
+    private @Nullable NextHop server(Message routed, Origin origin) {
+        Interests interests = table.trie().at(ReplyPrefix.patternOfServer(routed.subject()));
+        return interests.peers().length > 0 && ForwardingTable.allows(origin, Origin.MESH)
+                ? interests.peers()[0]
+                : link(interests, routed, origin);
+    }
+
+    private @Nullable NextHop cluster(Message routed, Origin origin) {
+        InterestTrie trie = table.trie();
+        NextHop named = link(trie.at(ReplyPrefix.patternOfCluster(routed.subject())), routed, origin);
+        return named == null ? link(trie.at(ReplyPrefix.ANY), routed, origin) : named;
+    }
+
+    private static @Nullable NextHop link(Interests interests, Message routed, Origin origin) {
+        for (LinkInterest each : interests.links().plain()) {
+            if (!each.origin().isFromLeaf()
+                    && ForwardingTable.allows(origin, each.origin())
+                    && each.next().accepts(routed)) {
+                return each.next();
+            }
+        }
+        return null;
+    }
+}

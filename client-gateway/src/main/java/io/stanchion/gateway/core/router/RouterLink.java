@@ -1,0 +1,237 @@
+package io.stanchion.gateway.core.router;
+
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.ForwardingTable;
+import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.forwarding.InterestFilter;
+import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.gateway.core.forwarding.LinkInterestListener;
+import io.stanchion.gateway.core.forwarding.LinkPeer;
+import io.stanchion.gateway.core.forwarding.NextHop;
+import io.stanchion.gateway.core.forwarding.Origin;
+import io.stanchion.gateway.core.forwarding.ReplyPrefix;
+import io.stanchion.gateway.core.forwarding.ServiceMode;
+import io.stanchion.proto.Login;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One link in one router: the interest that the other server has announced, the interest that this node announces to it, and the
+ * messages in both directions. Thread-safe. The lock of this object is taken before the lock of the router, and never for a message.
+ */
+public final class RouterLink implements AutoCloseable {
+    private static final AtomicLong NUMBERS = new AtomicLong();
+
+    private final Router router;
+    private final InterestTable table;
+    private final Origin origin;
+    private final Login login;
+    private final NextHop outgoing;
+
+    /** What the other server has announced. Guarded by this, like the next two fields. */
+    private final Map<Key, Integer> weights = new LinkedHashMap<>();
+
+    private long interestBytes;
+    private @Nullable LinkView view;
+
+    private volatile ServiceMode serviceMode;
+    private volatile boolean isClosed;
+
+    /**
+     * One announcement of the other server.
+     *
+     * @param queueGroup null for plain subscriptions
+     */
+    public record Key(Subject pattern, @Nullable Subject queueGroup, String spokeCluster) {}
+
+    /** @param spokeCluster the cluster name of a leaf node; otherwise empty */
+    public RouterLink(Router router, Hop kind, String spokeCluster, Login login, LinkPeer peer) {
+        if (kind == Hop.LOCAL || kind == Hop.MESH) {
+            throw new IllegalArgumentException("not a kind of link: " + kind);
+        }
+        this.router = router;
+        this.table = router.table();
+        this.origin = new Origin(kind, NUMBERS.incrementAndGet(), spokeCluster, false);
+        this.login = login;
+        this.outgoing = new Outgoing(peer);
+        this.serviceMode = ForwardingTable.initialServiceMode(kind);
+    }
+
+    public Hop kind() {
+        return origin.kind();
+    }
+
+    /**
+     * Sets the weight of an announcement; 0 withdraws it. An invalid pattern is ignored.
+     *
+     * @param spokeCluster empty for that of the link
+     * @return the change of the weight that counts
+     */
+    public synchronized int onInterest(
+            Subject pattern, @Nullable Subject queueGroup, String spokeCluster, long weight) {
+        if (isClosed || !pattern.isPattern() || pattern.tokenCount() > Subject.PATTERN_TOKENS_MAX) {
+            return 0;
+        }
+        Key key = new Key(
+                pattern, queueGroup, origin.withSpokeCluster(spokeCluster).spokeCluster());
+        int after = LinkInterest.limited(queueGroup, weight);
+        Integer known = after == 0 ? weights.remove(key) : weights.put(key, after);
+        int before = known == null ? 0 : known;
+        if (after != before) {
+            interestBytes += (Integer.signum(after) - Integer.signum(before))
+                    * SubscriptionCost.link(pattern, queueGroup, key.spokeCluster, login);
+            set(key, after);
+        }
+        return after - before;
+    }
+
+    private void set(Key key, int weight) {
+        Origin from = origin.withSpokeCluster(key.spokeCluster);
+        table.set(key.pattern, new LinkInterest(outgoing, from, key.queueGroup, login, weight, router.nanoTime()));
+    }
+
+    /** A copy of the announcements of the other server, with their weights. */
+    public synchronized Map<Key, Integer> interest() {
+        return new LinkedHashMap<>(weights);
+    }
+
+    public synchronized int interestCount() {
+        return weights.size();
+    }
+
+    /** The {@link SubscriptionCost} of the announcements of the other server. */
+    public synchronized long interestBytes() {
+        return interestBytes;
+    }
+
+    /** Whether the other server has announced plain interest in exactly this pattern. Takes no lock. */
+    public boolean hasAnnounced(Subject pattern) {
+        for (LinkInterest each : table.trie().at(pattern).links().all()) {
+            if (each.next().equals(outgoing) && each.queueGroup() == null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Delivers a message of the other server to the plain subscribers and to the named queue groups.
+     *
+     * @param match a current match for the message's subject; null to look it up
+     * @param spokeCluster empty for that of the link
+     */
+    public void deliver(Message message, @Nullable SubjectMatch match, List<Subject> queueGroups, String spokeCluster) {
+        if (!isClosed) {
+            Interests interests = match == null ? table.trie().match(message.subject()) : match.interests();
+            router.receive(message, interests, queueGroups, origin.withSpokeCluster(spokeCluster), serviceMode);
+        }
+    }
+
+    /**
+     * Calls the listener for all present interest before this method returns, and then for every change.
+     *
+     * @param isBySpoke whether each spoke cluster has a sum of its own
+     */
+    public synchronized void announce(InterestFilter filter, LinkInterestListener listener, boolean isBySpoke) {
+        if (view != null) {
+            throw new IllegalStateException("the link is announcing already");
+        }
+        show(new LinkView(origin, isBySpoke, listener, filter, serviceMode));
+    }
+
+    /** Announces the difference before it returns. Has no effect before {@link #announce}. */
+    public synchronized void changeFilter(InterestFilter filter) {
+        if (view != null) {
+            show(view.with(filter, serviceMode));
+        }
+    }
+
+    public ServiceMode serviceMode() {
+        return serviceMode;
+    }
+
+    /** Announces the difference before it returns. */
+    public synchronized void setServiceMode(ServiceMode mode) {
+        boolean changesAnnouncements = (mode == ServiceMode.OFF) != (serviceMode == ServiceMode.OFF);
+        serviceMode = mode;
+        if (view != null && changesAnnouncements) {
+            show(view.with(view.filter(), mode));
+        }
+    }
+
+    private void show(LinkView changed) {
+        if (!isClosed) {
+            table.replace(view, changed);
+            view = changed;
+        }
+    }
+
+    /** Ends the announcements, and forgets the interest of the other server. Idempotent. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (view != null) {
+            table.remove(view);
+        }
+        weights.keySet().forEach(key -> set(key, 0));
+        weights.clear();
+        interestBytes = 0;
+    }
+
+    private final class Outgoing implements NextHop, NextHop.Path {
+        private final LinkPeer peer;
+
+        Outgoing(LinkPeer peer) {
+            this.peer = peer;
+        }
+
+        @Override
+        public @Nullable Path path() {
+            return isClosed ? null : this;
+        }
+
+        @Override
+        public boolean isWritable() {
+            return peer.isWritable();
+        }
+
+        @Override
+        public boolean accepts(Message message) {
+            return !isClosed && !wouldActAsRequest(message) && peer.accepts(message);
+        }
+
+        /**
+         * A user can name the subject of a streaming request as an inbox. No service of this cluster takes what is sent there, but another
+         * partition would take it as a request of the link, with the link's rights.
+         */
+        private boolean wouldActAsRequest(Message message) {
+            return message.recipient() != null && router.streaming().isRequest(ReplyPrefix.strip(message.subject()));
+        }
+
+        @Override
+        public long roundTripNanos() {
+            return peer.roundTripNanos();
+        }
+
+        @Override
+        public void forward(Message message, List<Subject> queueGroups, Origin from) {
+            Message sent = kind() == Hop.SUPER_CLUSTER ? router.replies().forOtherCluster(message) : message;
+            peer.send(sent, queueGroups, from.spokeCluster());
+        }
+
+        /** The protocol of links has no pages. */
+        @Override
+        public void forward(MessagePage page) {
+            page.forEach(message -> {
+                if (accepts(message)) {
+                    peer.send(message, List.of(), "");
+                }
+            });
+        }
+    }
+}

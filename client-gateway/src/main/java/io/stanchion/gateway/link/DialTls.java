@@ -1,0 +1,97 @@
+package io.stanchion.gateway.link;
+
+import io.stanchion.gateway.connection.socket.TlsHandler;
+import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import java.io.IOException;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.BiFunction;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+
+/** TLS for dialled links. The certificate of the other server must name the dialled host. Immutable. */
+public final class DialTls {
+    /** Presents no certificate, and trusts the authorities of the JVM. */
+    static final DialTls DEFAULT = new DialTls(DialTls::newDefaultEngine, TlsSettings.OFF.timeoutMillis(), null);
+
+    private final BiFunction<String, Integer, SSLEngine> engines;
+    private final long timeoutMillis;
+    private final @Nullable ServerTls listener;
+    private final String expectedHost;
+
+    private DialTls(BiFunction<String, Integer, SSLEngine> engines, long timeoutMillis, @Nullable ServerTls listener) {
+        this(engines, timeoutMillis, listener, "");
+    }
+
+    private DialTls(
+            BiFunction<String, Integer, SSLEngine> engines,
+            long timeoutMillis,
+            @Nullable ServerTls listener,
+            String expectedHost) {
+        this.expectedHost = expectedHost;
+        this.engines = engines;
+        this.timeoutMillis = timeoutMillis;
+        this.listener = listener;
+    }
+
+    /** @throws IOException if a file is unusable, with one line that names the setting */
+    public static DialTls of(ClientTlsFiles files, long timeoutMillis) throws IOException {
+        SSLContext context = files.newContext();
+        return new DialTls(context::createSSLEngine, timeoutMillis, null);
+    }
+
+    /** Mutual TLS with the certificate, the authorities and the pinned certificates of a listener. */
+    public static DialTls of(ServerTls listener) {
+        return new DialTls(listener::newClientEngine, listener.settings().timeoutMillis(), listener);
+    }
+
+    private static SSLEngine newDefaultEngine(String host, int port) {
+        try {
+            return SSLContext.getDefault().createSSLEngine(host, port);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("the JVM's default TLS context is unusable", e);
+        }
+    }
+
+    /** For a dialler that has only a discovered IP address: it expects the first host name of these URLs in the certificate. */
+    public DialTls withNameOf(List<LinkUrl> configured) {
+        String host = configured.stream()
+                .filter(LinkUrl::hasHostName)
+                .map(LinkUrl::host)
+                .findFirst()
+                .orElse("");
+        return new DialTls(engines, timeoutMillis, listener, host);
+    }
+
+    /** Empty if the URLs of the dialler decide. */
+    String expectedHost() {
+        return expectedHost;
+    }
+
+    long timeoutMillis() {
+        return timeoutMillis;
+    }
+
+    TlsHandler newHandler(String host, int port) {
+        SSLEngine engine = engines.apply(host, port);
+        engine.setUseClientMode(true);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(parameters);
+        TlsHandler handler = new TlsHandler(engine, false);
+        handler.setHandshakeTimeoutMillis(timeoutMillis);
+        return handler;
+    }
+
+    void checkServer(X509Certificate[] chain) throws CertificateException {
+        if (listener != null) {
+            listener.checkPinned(chain);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.stanchion.gateway.link;
+
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.service.RateLimitedLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the accounts in which other servers have interest. A server announces its interest only once, so this node must keep it in case
+ * a reload or a JWT brings the account here. Accounts are never removed, so their memory is limited for the whole node, not for
+ * each link. Thread-safe.
+ */
+public final class LearnedAccounts {
+    private static final Logger log = LoggerFactory.getLogger(LearnedAccounts.class);
+
+    /** An empty account with the subscriptions of the node's own services. */
+    private static final int ACCOUNT_BYTES = 8 << 10;
+
+    private static final int NAME_LENGTH_MAX = 256;
+
+    /** Less than the share of an owner, because this memory never returns to the clients. */
+    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
+
+    private static final ClientMemory.Owner OWNER = new ClientMemory.Owner("", "accounts of links", 0);
+
+    private final RateLimitedLog refusals = new RateLimitedLog(log::warn);
+    private final Accounts accounts;
+
+    /** Guarded by itself. */
+    private final Charge charge;
+
+    LearnedAccounts(Accounts accounts, ClientMemory memory) {
+        this.accounts = accounts;
+        this.charge = new Charge(memory, OWNER);
+    }
+
+    /** Returns whether the account exists now. */
+    public boolean tryAdd(Subject name) {
+        String text = name.toString();
+        if (accounts.contains(text)) {
+            return true;
+        }
+        if (name.length() > NAME_LENGTH_MAX) {
+            refusals.write(
+                    "ignoring the interest of another server in an account with a name of {} bytes", name.length());
+            return false;
+        }
+        if (!tryCharge()) {
+            refusals.write(
+                    "ignoring the interest of another server in the account {}: other servers have named too many accounts"
+                            + " that are not used here; give this node a larger heap",
+                    text);
+            return false;
+        }
+        accounts.named(text);
+        return true;
+    }
+
+    private boolean tryCharge() {
+        synchronized (charge) {
+            long wanted = charge.bytes() + ACCOUNT_BYTES;
+            return wanted <= BYTES_MAX && charge.tryResize(wanted);
+        }
+    }
+}

@@ -1,0 +1,468 @@
+package io.stanchion.gateway.link;
+
+import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
+import io.stanchion.gateway.connection.EventLoopContext;
+import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.socket.LingeringClose;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.link.status.LinkIdentity;
+import io.stanchion.gateway.link.wire.InterestLine;
+import io.stanchion.gateway.link.wire.LinkJson;
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.link.wire.LinkWriter;
+import io.stanchion.gateway.net.ClientUrls;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.wire.Credentials;
+import io.stanchion.gateway.wire.NatsWriter;
+import io.stanchion.proto.Login;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection to another NATS server, dialled or accepted. Its {@link Dialect} does the handshake, calls {@link #establish}, and joins the
+ * link to accounts with {@link #bind}.
+ *
+ * <p>Owned by its event loop. Any thread may read its properties, send, bind and close.
+ */
+public final class Link {
+    private static final Logger log = LoggerFactory.getLogger(Link.class);
+
+    /** Is charged for routes and super-cluster links, which have all accounts. No account has this name. */
+    public static final ClientMemory.Owner TRUSTED_OWNER = new ClientMemory.Owner("", "links", 0);
+
+    private final LinkContext context;
+    private final GatewayState gateway;
+    private final LinkProtocol protocol;
+    private final LinkEndpoint endpoint;
+    private final long id;
+    private final String ip;
+    private final int port;
+    private final String localIp;
+    private final Instant start = Instant.now();
+    private final EventLoopContext loopContext;
+    private final LingeringClose lingeringClose;
+    private final LinkInput input;
+    private final LinkOutput output;
+    private final LinkTls tls;
+    private final LinkLogin login;
+    private final LinkPings pings;
+    private final LinkMemory memory;
+    private final Map<Subject, LinkBinding> bindings = new ConcurrentHashMap<>();
+    private final AtomicReference<@Nullable CloseReason> closeReason = new AtomicReference<>();
+
+    private volatile LinkIdentity identity = LinkIdentity.UNKNOWN;
+    private volatile Supplier<String> streaming = () -> "";
+    private volatile boolean wasEstablished;
+    private @Nullable Dialect dialect;
+
+    Link(LinkContext context, LinkProtocol protocol, Channel socket, LinkEndpoint endpoint) {
+        this.context = context;
+        this.gateway = context.gateway();
+        this.protocol = protocol;
+        this.endpoint = endpoint;
+        this.id = gateway.newId();
+        this.ip = ipOf(socket.remoteAddress());
+        this.port = socket.remoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
+        this.localIp = ipOf(socket.localAddress());
+        this.memory = new LinkMemory(this, gateway.clientMemory());
+        this.loopContext = gateway.loopContextOf(socket.eventLoop());
+        this.lingeringClose = new LingeringClose(socket);
+        this.input = new LinkInput(this, socket, gateway, loopContext);
+        this.output = new LinkOutput(this, socket, endpoint.timeouts().applyTo(gateway.limits()));
+        this.tls = new LinkTls(this, socket, endpoint);
+        this.login = new LinkLogin(this, gateway, endpoint);
+        this.pings = new LinkPings(this, gateway, socket.eventLoop(), endpoint.timeouts());
+    }
+
+    private static String ipOf(@Nullable SocketAddress address) {
+        return address instanceof InetSocketAddress known ? NetUtil.toAddressString(known.getAddress()) : "";
+    }
+
+    Link open(Function<Link, Dialect> dialects) {
+        dialect = dialects.apply(this);
+        gateway.onSocketOpened(memory);
+        context.links().onOpened(this);
+        return this;
+    }
+
+    void onConnected() {
+        if (!isClosed()) {
+            login.start();
+            tls.afterFirstHandshake(() -> {
+                login.awaitFirstInfo();
+                dialect().onOpen();
+            });
+        }
+    }
+
+    /** Unique among the links and clients of this node. */
+    public long id() {
+        return id;
+    }
+
+    public LinkProtocol protocol() {
+        return protocol;
+    }
+
+    public boolean isDialled() {
+        return endpoint instanceof LinkEndpoint.Dialled;
+    }
+
+    /** The dialled URL; null for an accepted link. */
+    public @Nullable LinkUrl url() {
+        return endpoint instanceof LinkEndpoint.Dialled dialled ? dialled.url() : null;
+    }
+
+    public String ip() {
+        return ip;
+    }
+
+    public int port() {
+        return port;
+    }
+
+    public String localIp() {
+        return localIp;
+    }
+
+    /** Runs a task on the link's event loop, never at once, and only if the link is still open then. */
+    public void execute(Runnable task) {
+        loopContext.tryExecute(() -> runIfOpen(task));
+    }
+
+    /** Like {@link #execute}, after a delay. */
+    public Future<?> schedule(Runnable task, long delayMillis) {
+        return loopContext.loop().schedule(() -> runIfOpen(task), delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private void runIfOpen(Runnable task) {
+        try {
+            if (!isClosed()) {
+                task.run();
+            }
+        } catch (RuntimeException e) {
+            log.error("closing a link after an internal error", e);
+            close(CloseReason.READ_ERROR);
+        }
+    }
+
+    /** Starts TLS after the first INFO: an acceptor has just sent it, a dialler has just read it. {@code next} runs after the handshake. */
+    public void startTls(Runnable next) {
+        tls.start(next);
+    }
+
+    public boolean isSecure() {
+        return tls.isSecure();
+    }
+
+    public @Nullable X509Certificate peerCertificate() {
+        return tls.peerCertificate();
+    }
+
+    /** The dialect gets no input until {@link #resumeReading}. */
+    public void pauseReading() {
+        input.pause(LinkInput.Pause.DIALECT);
+    }
+
+    public void resumeReading() {
+        execute(() -> input.resume(LinkInput.Pause.DIALECT));
+    }
+
+    /** Checks a password, token or NKey, slow ones on another thread. Refuses the link if they are wrong. Input waits for the result. */
+    public void authenticate(Authenticator authenticator, Credentials shown, String nonce, Consumer<User> onAccepted) {
+        login.authenticate(authenticator, shown, nonce, onAccepted);
+    }
+
+    /** Logs a failed login, and refuses the link. */
+    public void failLogin(String claimedUser) {
+        login.refuse(claimedUser);
+    }
+
+    /** Like {@link #failLogin}, with a reason for the log in place of a user. */
+    public void failLoginFor(String reason) {
+        login.refuseFor(reason);
+    }
+
+    /**
+     * Ends the handshake: interest and messages are accepted, PINGs start, and monitoring lists the link. At most once.
+     *
+     * @param charged pays for the memory of the link
+     * @return false if the link is closed
+     */
+    public boolean establish(ClientMemory.Owner charged, LinkIdentity other) {
+        if (isClosed() || !login.tryComplete()) {
+            close(CloseReason.CONNECTIONS_EXCEEDED);
+            return false;
+        }
+        identity = other;
+        if (!memory.tryTransferTo(charged)) {
+            return false;
+        }
+        wasEstablished = true;
+        input.parser().acceptTraffic();
+        pings.timer().onConnect();
+        log.info("{} - {} connection created", this, protocol.title());
+        return true;
+    }
+
+    /** Stays true after the link has closed. */
+    boolean wasEstablished() {
+        return wasEstablished;
+    }
+
+    public void identify(LinkIdentity changed) {
+        identity = changed;
+    }
+
+    /** Sets the source of {@link io.stanchion.gateway.link.status.LinkStatus#streaming}, which any thread may call. */
+    public void reportStreaming(Supplier<String> state) {
+        streaming = state;
+    }
+
+    String streaming() {
+        return streaming.get();
+    }
+
+    /** Takes {@code headers} and {@code max_payload} from an INFO or CONNECT. Headers are cut off unless the other server supports them. */
+    public void acceptPeerLimits(LinkJson infoOrConnect) {
+        output.acceptPeerLimits(infoOrConnect, gateway.limits().payloadMaxBytes());
+    }
+
+    /** From now on, {@code LS-} on this route names the spoke cluster in both directions ({@code lnocu}). */
+    public void expectSpokeClusterInUnsubscribe() {
+        input.parser().expectSpokeClusterInUnsubscribe();
+        output.writer().nameSpokeClusterInUnsubscribe();
+    }
+
+    /** Charges heap that the other server makes this node keep, until it is released or the link ends. Returns false if the link is closed for it. */
+    public boolean tryCharge(long bytes) {
+        return memory.tryCharge(bytes);
+    }
+
+    public void release(long bytes) {
+        memory.release(bytes);
+    }
+
+    /**
+     * Joins the link to an account until the link ends. Closes an earlier binding of that account.
+     *
+     * @param accepts whether the other server may get a message; called on any thread
+     */
+    public LinkBinding bind(Account account, Hop hop, String spokeCluster, Login user, Predicate<Message> accepts) {
+        LinkBinding binding = new LinkBinding(this, account, hop, spokeCluster, user, accepts);
+        LinkBinding replaced = bindings.put(Subject.of(account.name()), binding);
+        if (replaced != null) {
+            replaced.close();
+        }
+        if (isClosed()) {
+            binding.close();
+        }
+        return binding;
+    }
+
+    /** Null if the link is not joined to the account with this name. */
+    public @Nullable LinkBinding binding(Subject account) {
+        LinkBinding binding = bindings.get(account);
+        return binding == null || binding.isClosed() ? null : binding;
+    }
+
+    public void sendInfo(LinkJson info) {
+        output.send(LinkWriter.info(info));
+    }
+
+    public void sendConnect(LinkJson connect) {
+        output.send(LinkWriter.connect(connect));
+    }
+
+    public void sendError(String text) {
+        output.send(NatsWriter.error(text.replace('\r', ' ').replace('\n', ' ')));
+    }
+
+    public void sendInterest(InterestLine line) {
+        output.send(line);
+    }
+
+    /** The arguments are those of {@link io.stanchion.gateway.link.wire.MessageFrame}. The message is borrowed. */
+    public void sendMessage(
+            @Nullable Subject spokeCluster, @Nullable Subject account, Message message, List<Subject> queues) {
+        output.send(spokeCluster, account, message, queues);
+    }
+
+    /** Completes on the event loop when the other server has read all earlier output, and has answered a PING. Fails if the link ends first. */
+    public CompletableFuture<Void> roundTrip() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        if (!loopContext.tryExecute(() -> pings.ping(answer))) {
+            answer.completeExceptionally(new ClosedChannelException());
+        }
+        return answer;
+    }
+
+    /** The duration of the handshake, until the first PONG. */
+    public long roundTripNanos() {
+        return pings.timer().roundTripNanos();
+    }
+
+    /** Whether a publisher that can wait may send more. */
+    public boolean isWritable() {
+        return output.buffer().isWritable();
+    }
+
+    public boolean isClosed() {
+        return closeReason.get() != null;
+    }
+
+    /**
+     * Logs an error of the other server, and closes the link.
+     *
+     * @param error the text of the {@code -ERR}; empty to send none
+     */
+    public void fail(String logged, String error, CloseReason reason) {
+        if (!isClosed()) {
+            gateway.clientErrors().write(this + " - " + logged);
+            if (!error.isEmpty()) {
+                sendError(error);
+            }
+            close(reason);
+        }
+    }
+
+    /** Closes the link after its pending output. Idempotent. */
+    public void close(CloseReason reason) {
+        if (closeReason.compareAndSet(null, reason)) {
+            if (loopContext.loop().inEventLoop()) {
+                input.parser().stop();
+            }
+            loopContext.tryExecute(() -> end(reason));
+        }
+    }
+
+    /** Closes the link, and discards its pending output. */
+    void abort(CloseReason reason) {
+        if (!isClosed()) {
+            close(reason);
+            loopContext.tryExecute(lingeringClose::abort);
+        } else if (reason != CloseReason.SLOW_CONSUMER_PENDING_BYTES) { // that one repeats for each queued message
+            loopContext.tryExecute(lingeringClose::abort);
+        }
+    }
+
+    private void end(CloseReason reason) {
+        input.close();
+        login.stop();
+        pings.stop();
+        bindings.values().forEach(LinkBinding::close);
+        loopContext.drainBefore();
+        output.buffer().whenDrained(() -> lingeringClose.close(reason));
+        context.links().onClosed(this, reason);
+        logEnd(reason);
+        try {
+            dialect().onClosed(reason);
+        } finally {
+            memory.releaseAll();
+            if (endpoint instanceof LinkEndpoint.Dialled dialled) {
+                dialled.onEnded().accept(this);
+            }
+        }
+    }
+
+    private void logEnd(CloseReason reason) {
+        String line = this + " - " + protocol.title() + " connection closed: " + reason.text();
+        if (reason.isSlowConsumer()) {
+            log.warn(
+                    "{}; the other server reads too slowly for max_pending, write_deadline or this node's memory",
+                    line);
+        } else if (wasEstablished()) {
+            log.info("{}", line);
+        }
+    }
+
+    void onInputEnded() {
+        lingeringClose.onInputEnded();
+        close(CloseReason.CLIENT_CLOSED);
+    }
+
+    void onSocketClosed() {
+        close(CloseReason.CLIENT_CLOSED);
+        output.buffer().dispose();
+        lingeringClose.onClosed();
+        gateway.onSocketClosed(memory);
+    }
+
+    LinkIdentity identity() {
+        return identity;
+    }
+
+    Instant start() {
+        return start;
+    }
+
+    Collection<LinkBinding> bindings() {
+        return bindings.values();
+    }
+
+    LinkMemory memory() {
+        return memory;
+    }
+
+    Dialect dialect() {
+        return Objects.requireNonNull(dialect);
+    }
+
+    @Nullable
+    CloseReason closeReason() {
+        return closeReason.get();
+    }
+
+    EventLoopContext loopContext() {
+        return loopContext;
+    }
+
+    LinkInput input() {
+        return input;
+    }
+
+    LinkOutput output() {
+        return output;
+    }
+
+    LinkTls tls() {
+        return tls;
+    }
+
+    LinkPings pings() {
+        return pings;
+    }
+
+    /** As nats-server writes it in its log, {@code 10.0.0.7:7422 - lid:12}, and the name of the other server if it is known. */
+    @Override
+    public String toString() {
+        String name = identity.serverName();
+        return ClientUrls.url(ip, port) + " - " + protocol.idPrefix() + ":" + id + (name.isEmpty() ? "" : " - " + name);
+    }
+}

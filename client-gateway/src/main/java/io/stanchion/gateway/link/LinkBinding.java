@@ -1,0 +1,170 @@
+package io.stanchion.gateway.link;
+
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.AccountLink;
+import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.forwarding.InterestFilter;
+import io.stanchion.gateway.core.forwarding.LinkPeer;
+import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.link.status.LinkStatus;
+import io.stanchion.gateway.link.wire.InterestLine;
+import io.stanchion.gateway.link.wire.MessageFrame;
+import io.stanchion.proto.Login;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins a link to the router of one account, in both directions. The interest that the other server announces is charged to the link.
+ *
+ * <p>The link's event loop passes input in. Any thread may call the other methods.
+ */
+public final class LinkBinding {
+    private final Link link;
+    private final Predicate<Message> accepts;
+    private final AccountLink accountLink;
+
+    /** Null on a leaf link. */
+    private final @Nullable Subject nameOnWire;
+
+    private volatile Sender sender;
+    private volatile boolean namesSpokeClusters;
+    private volatile boolean isClosed;
+
+    // Owned by the link's event loop
+    private long interestBytes;
+    private Subject lastCluster = Subject.of("");
+    private String lastClusterName = "";
+
+    LinkBinding(Link link, Account account, Hop hop, String spokeCluster, Login login, Predicate<Message> accepts) {
+        this.link = link;
+        this.accepts = accepts;
+        this.nameOnWire = link.protocol().namesAccount() ? Subject.of(account.name()) : null;
+        this.sender = new Sender.Remote(login);
+        this.accountLink = account.attach(hop, spokeCluster, login, new Outlet());
+    }
+
+    /** What the router sees of the link. */
+    private final class Outlet implements LinkPeer {
+        @Override
+        public boolean accepts(Message message) {
+            return !link.isClosed() && accepts.test(message) && link.output().checkSize(message);
+        }
+
+        @Override
+        public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
+            link.sendMessage(onWire(spokeCluster), nameOnWire, message, queueGroups);
+        }
+
+        @Override
+        public boolean isWritable() {
+            return link.isWritable();
+        }
+
+        @Override
+        public long roundTripNanos() {
+            return link.roundTripNanos();
+        }
+    }
+
+    private @Nullable Subject onWire(String spokeCluster) {
+        return spokeCluster.isEmpty() || !namesSpokeClusters ? null : Subject.of(spokeCluster);
+    }
+
+    public AccountLink accountLink() {
+        return accountLink;
+    }
+
+    /** Sets the sender of the messages that come from the link. */
+    public void setSender(Sender changed) {
+        sender = changed;
+    }
+
+    /** Tells the other server all present and future interest that passes the filter. At most once. */
+    public void announce(InterestFilter filter) {
+        accountLink.announce(filter, this::sendInterest);
+    }
+
+    /** From now on, a message on this route names the cluster of the leaf node from which it comes. */
+    public void sendSpokeClusters() {
+        namesSpokeClusters = true;
+    }
+
+    /** Like {@link #announce}, for a route whose interest and messages name the cluster of the leaf node from which they come. */
+    public void announceBySpoke(InterestFilter filter) {
+        sendSpokeClusters();
+        accountLink.announceBySpoke(filter, this::sendInterest);
+    }
+
+    private void sendInterest(Subject pattern, @Nullable Subject queue, String spokeCluster, int weight) {
+        link.sendInterest(new InterestLine(onWire(spokeCluster), nameOnWire, pattern, queue, weight));
+    }
+
+    /** Event loop: records interest of the other server. Closes the link if its interest exceeds its share of the memory. */
+    public void onInterest(InterestLine line) {
+        Subject cluster = line.spokeCluster();
+        long change = cluster == null
+                ? accountLink.onInterest(line.pattern(), line.queue(), line.weight())
+                : accountLink.onInterest(line.pattern(), line.queue(), nameOf(cluster), line.weight());
+        if (change < 0) {
+            long released = Math.min(-change, interestBytes);
+            interestBytes -= released;
+            link.release(released);
+        } else if (link.tryCharge(change)) {
+            interestBytes += change;
+        }
+    }
+
+    /** Event loop: the subscribers of a subject. Valid until the next match on this loop. */
+    public SubjectMatch match(Subject subject) {
+        return link.loopContext()
+                .matchCache()
+                .find(accountLink.account().router(), subject.array(), 0, subject.length());
+    }
+
+    /** Event loop: publishes a message from the other server. */
+    public void deliver(MessageFrame frame) {
+        deliver(frame, frame.subject(), frame.reply());
+    }
+
+    /** Event loop: publishes a message from the other server with another subject or reply. */
+    public void deliver(MessageFrame frame, Subject subject, @Nullable Subject reply) {
+        SubjectMatch match = match(subject);
+        Subject cluster = frame.spokeCluster();
+        Message message = new Message(match.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
+        accountLink.deliver(message, match, frame.queues(), cluster == null ? "" : nameOf(cluster));
+        if (frame.isLarge() && !match.reachesService()) {
+            link.input().pauseUntilDelivered();
+        }
+    }
+
+    private String nameOf(Subject cluster) {
+        if (!cluster.equals(lastCluster)) {
+            lastCluster = cluster;
+            lastClusterName = cluster.toString();
+        }
+        return lastClusterName;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    LinkStatus.AccountInterest status() {
+        return new LinkStatus.AccountInterest(
+                accountLink.account().name(), accountLink.interestCount(), accountLink::interestList);
+    }
+
+    /** Forgets the interest of the other server, and announces no more. Idempotent. */
+    public void close() {
+        isClosed = true;
+        accountLink.close();
+        link.execute(() -> {
+            link.release(interestBytes);
+            interestBytes = 0;
+        });
+    }
+}

@@ -1,0 +1,161 @@
+package io.stanchion.gateway.link;
+
+import io.netty.channel.EventLoop;
+import io.stanchion.gateway.connection.ConnectionSlots;
+import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.link.serving.LinkServing;
+import io.stanchion.gateway.link.wire.LinkJson;
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.AuthExecutor;
+import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.wire.ServerInfo;
+import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What all links of one node share. They use the event loops, the limits and the memory of its clients. Thread-safe. */
+public final class LinkContext {
+    /** Accepted links that have not logged in may take the heap divided by this. Beyond that, a new link evicts one of them. */
+    public static final int LOGIN_PART = 64;
+
+    private static final int LOOKUP_THREADS_MAX = 4;
+
+    private final NatsServer server;
+    private final NodeFacts facts;
+    private final LearnedAccounts learnedAccounts;
+    private final Supplier<String> clusterName;
+    private final Supplier<String> clusterIdentity;
+    private final EventLoop control;
+    private final LinkServing serving;
+    private final LinkDirectory links = new LinkDirectory();
+    private final ConnectionSlots loginSlots =
+            new ConnectionSlots(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / LOGIN_PART);
+    private final AuthExecutor lookups = AuthExecutor.start("link-dns", LOOKUP_THREADS_MAX);
+
+    /** The two names may come from the replicated log, so nobody asks for them before {@link LinkService#open}. */
+    public LinkContext(
+            NatsServer server, NodeFacts facts, Supplier<String> clusterName, Supplier<String> clusterIdentity) {
+        this.server = server;
+        this.facts = facts;
+        this.learnedAccounts =
+                new LearnedAccounts(server.accounts(), server.state().clientMemory());
+        this.clusterName = clusterName;
+        this.clusterIdentity = clusterIdentity;
+        this.control = server.eventLoops().next();
+        this.serving = new LinkServing(facts, Timers.of(control), server.state()::clusterNanos);
+    }
+
+    public NatsServer server() {
+        return server;
+    }
+
+    public GatewayState gateway() {
+        return server.state();
+    }
+
+    public Accounts accounts() {
+        return server.accounts();
+    }
+
+    public ConnectionLimits limits() {
+        return server.limits();
+    }
+
+    public NodeFacts facts() {
+        return facts;
+    }
+
+    public String serverId() {
+        return server.serverId();
+    }
+
+    public String serverName() {
+        return server.serverName();
+    }
+
+    /** The name that all nodes of this cluster give to other servers. */
+    public String clusterName() {
+        return clusterName.get();
+    }
+
+    /** A random text that all nodes of this cluster share, and no other cluster. */
+    public String clusterIdentity() {
+        return clusterIdentity.get();
+    }
+
+    /** The fields that the INFO of every kind of link has. */
+    public LinkJson newInfo() {
+        ServerInfo info = server.clientPort(ConnectionType.STANDARD).info();
+        return new LinkJson()
+                .put("server_id", info.serverId())
+                .put("server_name", info.serverName())
+                .put("version", info.version())
+                .put("go", "java")
+                .put("headers", true)
+                .put("max_payload", limits().payloadMaxBytes());
+    }
+
+    /** The event loop that owns the diallers, and state that several links share. It also serves sockets, so it must not block. */
+    public ScheduledExecutorService control() {
+        return control;
+    }
+
+    /** Runs a task on {@link #control}, unless the node has stopped. */
+    public void execute(Runnable task) {
+        try {
+            control.execute(task);
+        } catch (RejectedExecutionException e) {
+            // All links have ended with the event loops.
+        }
+    }
+
+    public LearnedAccounts learnedAccounts() {
+        return learnedAccounts;
+    }
+
+    public LinkServing serving() {
+        return serving;
+    }
+
+    public LinkDirectory links() {
+        return links;
+    }
+
+    /**
+     * Reserves a port, which opens later.
+     *
+     * @param port 0 or less for any free port
+     * @throws IOException if the address is in use or not local
+     */
+    public LinkListener reserve(LinkProtocol protocol, String host, int port) throws IOException {
+        return new LinkListener(this, protocol, host, Math.max(0, port));
+    }
+
+    /** Begins to dial. {@code dialects} is called on the event loop of each new link. */
+    public Dialler dial(DialSettings settings, Function<Link, Dialect> dialects) {
+        Dialler dialler = new Dialler(this, settings, dialects);
+        dialler.start();
+        return dialler;
+    }
+
+    /** Closes all links after their pending output, and every link that opens later. */
+    public void closeLinks() {
+        links.closeAll(CloseReason.SERVER_SHUTDOWN);
+    }
+
+    ConnectionSlots loginSlots() {
+        return loginSlots;
+    }
+
+    /** For DNS lookups, which block. Hosts are served round-robin. */
+    AuthExecutor lookups() {
+        return lookups;
+    }
+}

@@ -1,0 +1,302 @@
+package io.stanchion.gateway.link;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.stanchion.gateway.connection.EventLoopContext;
+import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.LargeInput;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.connection.status.SingleWriterCounter;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.link.status.LinkIdentity;
+import io.stanchion.gateway.link.wire.InterestLine;
+import io.stanchion.gateway.link.wire.LinkJson;
+import io.stanchion.gateway.link.wire.LinkParser;
+import io.stanchion.gateway.link.wire.LinkSink;
+import io.stanchion.gateway.link.wire.MessageFrame;
+import io.stanchion.gateway.wire.NatsWriter;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads one link. Enforces the rules that all protocols share, answers PINGs, and passes everything else to the {@link Dialect}. Owned by the
+ * link's event loop; any thread may read the counters.
+ */
+final class LinkInput implements LinkSink, LargeInput.Source {
+    private static final Logger log = LoggerFactory.getLogger(LinkInput.class);
+
+    /** As in nats-server, the lines of servers may be this many times {@code max_control_line}. */
+    private static final int LINE_FACTOR = 16;
+
+    private static final long CONGESTION_PAUSE_MILLIS = 5;
+
+    /** The answers to more could fill the memory for output, for which nobody is charged yet. */
+    private static final int HANDSHAKE_OPERATIONS_MAX = 64;
+
+    /** How nats-server gives up a second route for its system account. It happens at each connect, and needs no action. */
+    private static final String NO_DEDICATED_ROUTE = "Not possible to have a dedicated route";
+
+    final SingleWriterCounter messages = new SingleWriterCounter();
+    final SingleWriterCounter bytes = new SingleWriterCounter();
+    final SingleWriterCounter oversized = new SingleWriterCounter();
+
+    /** Size of the buffers that hold an incomplete operation or TLS record. */
+    final SingleWriterCounter incompleteBytes = new SingleWriterCounter();
+
+    private final Link link;
+    private final Channel socket;
+    private final GatewayState gateway;
+    private final EventLoopContext loopContext;
+    private final LargeInput largeInput;
+    private final Set<Pause> pauses = EnumSet.noneOf(Pause.class);
+    private LinkParser parser;
+    private int handshakeOperations;
+    private boolean hasReadConnect;
+    private boolean hasReadInfo;
+    private boolean hasNewTraffic;
+    private boolean hasEnded;
+
+    enum Pause {
+        DIALECT,
+        LARGE_MESSAGE,
+        /** Stops only the socket. What has been read is still parsed. */
+        CONGESTION
+    }
+
+    LinkInput(Link link, Channel socket, GatewayState gateway, EventLoopContext loopContext) {
+        this.link = link;
+        this.socket = socket;
+        this.gateway = gateway;
+        this.loopContext = loopContext;
+        this.largeInput = new LargeInput(this, gateway, loopContext);
+        this.parser = newParser();
+    }
+
+    private LinkParser newParser() {
+        long lineMaxBytes = (long) LINE_FACTOR * gateway.limits().controlLineMaxBytes();
+        return new LinkParser(
+                socket.alloc(), link.protocol(), (int) Math.min(lineMaxBytes, Integer.MAX_VALUE), largeInput);
+    }
+
+    LinkParser parser() {
+        return parser;
+    }
+
+    boolean hasReadInfo() {
+        return hasReadInfo;
+    }
+
+    /** Drops the rest of the input that is being parsed. A stopped parser releases its buffer when it returns. */
+    void discard() {
+        parser.stop();
+        parser = newParser();
+    }
+
+    void read(ByteBuf input) {
+        loopContext.takeCongestion();
+        parser.feed(input, this);
+        if (loopContext.takeCongestion() && !pauses.contains(Pause.CONGESTION)) {
+            pause(Pause.CONGESTION); // a receiver is nearly a slow consumer
+            var unused = link.schedule(() -> resume(Pause.CONGESTION), CONGESTION_PAUSE_MILLIS);
+        }
+    }
+
+    void onReadComplete() {
+        incompleteBytes.set((long) parser.bufferBytes() + link.tls().bufferBytes());
+        if (hasNewTraffic) {
+            hasNewTraffic = false;
+            link.pings().timer().onActivity();
+        }
+    }
+
+    /** The other server has closed its side. What it has sent before is executed first. */
+    void onEnded() {
+        hasEnded = true;
+        if (link.isClosed() || !isParsingPaused()) {
+            link.onInputEnded();
+        }
+    }
+
+    void pause(Pause reason) {
+        pauses.add(reason);
+        socket.config().setAutoRead(false);
+        if (isParsingPaused()) {
+            parser.pause();
+        }
+    }
+
+    /** Must not be called by the parser's sink. */
+    void resume(Pause reason) {
+        if (!pauses.remove(reason) || isParsingPaused()) {
+            return;
+        }
+        parser.resume(this);
+        onReadComplete();
+        socket.config().setAutoRead(!isPaused());
+        if (hasEnded) {
+            onEnded();
+        }
+    }
+
+    boolean isPaused() {
+        return !pauses.isEmpty();
+    }
+
+    private boolean isParsingPaused() {
+        return pauses.contains(Pause.DIALECT) || pauses.contains(Pause.LARGE_MESSAGE);
+    }
+
+    /** See {@link LargeInput#pauseUntilDelivered}. */
+    void pauseUntilDelivered() {
+        largeInput.pauseUntilDelivered();
+    }
+
+    void close() {
+        parser.close();
+        largeInput.close();
+        if (hasEnded) {
+            link.onInputEnded();
+        }
+    }
+
+    @Override
+    public void pause() {
+        pause(Pause.LARGE_MESSAGE);
+    }
+
+    @Override
+    public void resume() {
+        resume(Pause.LARGE_MESSAGE);
+    }
+
+    @Override
+    public ClientMemory.Owner owner() {
+        return link.memory().owner();
+    }
+
+    @Override
+    public void failAsStale(String logged) {
+        link.fail(logged, "Stale Connection", CloseReason.STALE_CONNECTION);
+    }
+
+    @Override
+    public int payloadMaxBytes() {
+        return gateway.limits().payloadMaxBytes();
+    }
+
+    @Override
+    public void onConnect(LinkJson connect) {
+        if (link.isDialled() || hasReadConnect) {
+            link.fail("unexpected CONNECT", "Protocol Violation", CloseReason.PROTOCOL_VIOLATION);
+        } else if (!connect.text("lang").isEmpty()) {
+            link.fail(
+                    "a client has connected to this port for servers; clients must use the client port",
+                    switch (link.protocol()) {
+                        case LEAF -> "attempted to connect to leaf node port";
+                        case SUPER_CLUSTER -> "attempted to connect to gateway port";
+                        case ROUTE -> "attempted to connect to route port";
+                    },
+                    CloseReason.WRONG_PORT);
+        } else if (checkClusterName(connect)) {
+            hasReadConnect = true;
+            link.dialect().onConnect(connect);
+        }
+    }
+
+    @Override
+    public void onInfo(LinkJson info) {
+        if (!link.isDialled() && !hasReadConnect) {
+            onViolation(Violation.NOT_LOGGED_IN, "INFO before CONNECT");
+        } else if (checkHandshakeLength() && checkClusterName(info)) {
+            hasReadInfo = true;
+            link.dialect().onInfo(info);
+        }
+    }
+
+    /** The name of a cluster becomes an argument in lines to other servers. */
+    private boolean checkClusterName(LinkJson json) {
+        boolean isValid = Stream.of(json.text("cluster"), json.text("gateway"))
+                .allMatch(name -> name.chars().allMatch(c -> c > ' '));
+        if (!isValid) {
+            link.fail(
+                    "the name of the other cluster contains whitespace; rename it",
+                    "cluster name cannot contain spaces",
+                    CloseReason.PROTOCOL_VIOLATION);
+        }
+        return isValid;
+    }
+
+    private boolean checkHandshakeLength() {
+        if (link.wasEstablished() || ++handshakeOperations <= HANDSHAKE_OPERATIONS_MAX) {
+            return true;
+        }
+        onViolation(Violation.NOT_LOGGED_IN, "too many operations before the end of the handshake");
+        return false;
+    }
+
+    @Override
+    public void onInterest(InterestLine line) {
+        hasNewTraffic = true;
+        link.dialect().onInterest(line);
+    }
+
+    @Override
+    public void onMessage(MessageFrame frame) {
+        hasNewTraffic = true;
+        messages.add(1);
+        bytes.add(frame.contentLength());
+        link.dialect().onMessage(frame);
+    }
+
+    @Override
+    public void onOversized(MessageFrame frame) {
+        hasNewTraffic = true;
+        oversized.add(1);
+        if (oversized.get() == 1) {
+            log.warn(
+                    "{} - skipped a message of {} bytes from the other server, because max_payload is {} here;"
+                            + " further ones are only counted",
+                    link,
+                    frame.contentLength(),
+                    payloadMaxBytes());
+        }
+    }
+
+    @Override
+    public void onPing() {
+        if (checkHandshakeLength()) {
+            link.output().send(NatsWriter.pong());
+        }
+    }
+
+    @Override
+    public void onPong() {
+        link.pings().onPong();
+    }
+
+    @Override
+    public void onError(String text) {
+        if (checkHandshakeLength()) {
+            if (!text.startsWith(NO_DEDICATED_ROUTE)) {
+                gateway.clientErrors()
+                        .write(link + " - " + link.protocol().title() + " Error '" + LinkIdentity.printable(text)
+                                + "'");
+            }
+            link.dialect().onError(text);
+        }
+    }
+
+    @Override
+    public void onViolation(Violation violation, String details) {
+        switch (violation) {
+            case UNKNOWN_OPERATION -> link.fail(details, "Unknown Protocol Operation", CloseReason.PROTOCOL_VIOLATION);
+            case BAD_ARGUMENTS -> link.fail(details, "Protocol Violation", CloseReason.PROTOCOL_VIOLATION);
+            case LINE_TOO_LONG ->
+                link.fail(details, "maximum control line exceeded", CloseReason.CONTROL_LINE_EXCEEDED);
+            case NOT_LOGGED_IN -> link.fail(details, "Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
+        }
+    }
+}

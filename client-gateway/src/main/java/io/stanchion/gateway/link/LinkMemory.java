@@ -1,0 +1,82 @@
+package io.stanchion.gateway.link;
+
+import io.stanchion.gateway.connection.ConnectionCost;
+import io.stanchion.gateway.connection.socket.BufferHolder;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ClientMemory;
+
+/**
+ * The memory of one link. Its heap is charged like that of a client: in the same budget, and with the same shares for users and accounts.
+ * Owned by the link's event loop; any thread may use it as a {@link BufferHolder}.
+ */
+final class LinkMemory implements BufferHolder {
+    /** An upper bound for a link and its dialect, without TLS and interest. */
+    private static final int LINK_BYTES = 12 << 10;
+
+    private final Link link;
+    private final ClientMemory budget;
+    private volatile ClientMemory.Owner owner;
+    private Charge charge;
+
+    LinkMemory(Link link, ClientMemory budget) {
+        this.link = link;
+        this.budget = budget;
+        this.owner = ClientMemory.Owner.of("", "", link.id());
+        this.charge = new Charge(budget, owner);
+    }
+
+    static int ofLink(boolean hasTls) {
+        return LINK_BYTES + (hasTls ? ConnectionCost.TLS_BYTES : 0);
+    }
+
+    /** Charges the link itself, and all that was charged so far, to the owner that has logged in. */
+    boolean tryTransferTo(ClientMemory.Owner loggedIn) {
+        long bytes = charge.bytes() + ofLink(link.isSecure());
+        charge.release();
+        owner = loggedIn;
+        charge = new Charge(budget, loggedIn);
+        return tryCharge(bytes);
+    }
+
+    /** Closes the link if the bytes exceed its share. */
+    boolean tryCharge(long bytes) {
+        if (link.isClosed()) {
+            return false;
+        }
+        long wanted = charge.bytes() + bytes;
+        boolean isGranted = charge.tryResize(wanted);
+        if (!isGranted) {
+            link.fail(
+                    "this link and its subscriptions need " + wanted + " bytes, more than their share of the memory;"
+                            + " raise STANCHION_HEAP, or restrict the subjects of the link",
+                    "Maximum Subscriptions Exceeded",
+                    CloseReason.LINK_MEMORY_EXCEEDED);
+        }
+        return isGranted;
+    }
+
+    void release(long bytes) {
+        charge.tryResize(Math.max(0, charge.bytes() - bytes));
+    }
+
+    void releaseAll() {
+        charge.release();
+    }
+
+    @Override
+    public ClientMemory.Owner owner() {
+        return owner;
+    }
+
+    @Override
+    public long heldBytes() {
+        return link.output().buffer().bufferBytes()
+                + link.input().incompleteBytes.get();
+    }
+
+    @Override
+    public void releaseMemory() {
+        link.abort(CloseReason.SLOW_CONSUMER_NODE_MEMORY);
+    }
+}

@@ -1,0 +1,92 @@
+package io.stanchion.gateway.link;
+
+import io.netty.channel.EventLoop;
+import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.PingTimer;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.wire.NatsWriter;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The PINGs of one link: those of its {@link PingTimer}, and those for {@link Link#roundTrip}. PONGs come in the order of the PINGs. Owned by
+ * the link's event loop.
+ */
+final class LinkPings implements PingTimer.Target {
+    /** The heap that is charged for a PING without a PONG, with the work that waits for it. */
+    private static final int UNANSWERED_BYTES = 512;
+
+    private final Link link;
+    private final GatewayState gateway;
+    private final LinkTimeouts timeouts;
+    private final PingTimer timer;
+    private final ArrayDeque<CompletableFuture<Void>> unanswered = new ArrayDeque<>();
+
+    LinkPings(Link link, GatewayState gateway, EventLoop loop, LinkTimeouts timeouts) {
+        this.link = link;
+        this.gateway = gateway;
+        this.timeouts = timeouts;
+        this.timer = new PingTimer(gateway, loop, this);
+    }
+
+    PingTimer timer() {
+        return timer;
+    }
+
+    /** Any thread: the time since the last interest or message of the other server. */
+    long idleNanos() {
+        return gateway.nanoTime() - timer.lastActivityNanos();
+    }
+
+    void ping(CompletableFuture<Void> answer) {
+        if (!link.wasEstablished() || link.isClosed() || !link.tryCharge(UNANSWERED_BYTES)) {
+            answer.completeExceptionally(new ClosedChannelException());
+            return;
+        }
+        unanswered.add(answer);
+        link.output().send(NatsWriter.ping());
+    }
+
+    void onPong() {
+        CompletableFuture<Void> answer = unanswered.poll();
+        if (answer != null) {
+            link.release(UNANSWERED_BYTES);
+            answer.complete(null);
+        }
+    }
+
+    void stop() {
+        timer.stop();
+        while (!unanswered.isEmpty()) {
+            unanswered.remove().completeExceptionally(new ClosedChannelException());
+        }
+    }
+
+    @Override
+    public long pingIntervalMillis() {
+        return timeouts.applyTo(gateway.limits()).pingIntervalMillis();
+    }
+
+    @Override
+    public int pingsOutMax() {
+        return timeouts.applyTo(gateway.limits()).pingsOutMax();
+    }
+
+    @Override
+    public boolean isReadingPaused() {
+        return link.input().isPaused();
+    }
+
+    @Override
+    public void sendPing() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        var unused = answer.thenRun(timer::onPong);
+        ping(answer);
+    }
+
+    @Override
+    public void onStale() {
+        link.fail("the other server does not answer PINGs", "Stale Connection", CloseReason.STALE_CONNECTION);
+    }
+}

@@ -1,0 +1,83 @@
+package io.stanchion.gateway.link;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
+import io.stanchion.gateway.connection.status.CloseReason;
+import java.io.IOException;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Netty handler of one socket. Forwards events and bytes to a {@link Link}. */
+final class LinkSocketHandler extends ChannelInboundHandlerAdapter {
+    private static final Logger log = LoggerFactory.getLogger(LinkSocketHandler.class);
+
+    private final Supplier<Link> opener;
+    private @Nullable Link link;
+
+    /** @param opener called when the socket is connected */
+    LinkSocketHandler(Supplier<Link> opener) {
+        this.opener = opener;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        link = opener.get();
+        link.onConnected();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        try {
+            if (link != null) {
+                link.input().read((ByteBuf) message);
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (link != null) {
+            link.input().onReadComplete();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (link != null && event == ChannelInputShutdownEvent.INSTANCE) {
+            link.input().onEnded();
+        } else if (link != null && event instanceof SslHandshakeCompletionEvent handshake) {
+            link.tls().onHandshakeEnded(handshake.cause());
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (link != null) {
+            link.onSocketClosed();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        SSLException ofTls = cause instanceof DecoderException && cause.getCause() instanceof SSLException e ? e : null;
+        if (ofTls == null && !(cause instanceof IOException)) {
+            log.error("closing a link after an internal error", cause);
+        }
+        if (link != null && ofTls != null) {
+            link.tls().onError(ofTls);
+        } else if (link != null) {
+            link.close(CloseReason.READ_ERROR);
+        }
+        var unused = context.close();
+    }
+}

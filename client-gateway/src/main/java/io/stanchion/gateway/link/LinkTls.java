@@ -1,0 +1,136 @@
+package io.stanchion.gateway.link;
+
+import io.netty.channel.Channel;
+import io.stanchion.gateway.connection.socket.TlsHandler;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsErrors;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/** The TLS of one link, which starts at the first byte or after the first INFO. Owned by the link's event loop. */
+final class LinkTls {
+    private final Link link;
+    private final Channel socket;
+    private final LinkEndpoint endpoint;
+    private Runnable onSecured = () -> {};
+
+    /** Null until the handshake is complete and the certificate is accepted. Any thread reads it. */
+    private volatile @Nullable SSLSession session;
+
+    LinkTls(Link link, Channel socket, LinkEndpoint endpoint) {
+        this.link = link;
+        this.socket = socket;
+        this.endpoint = endpoint;
+    }
+
+    private @Nullable TlsHandler handler() {
+        return socket.pipeline().get(TlsHandler.class);
+    }
+
+    /** Runs {@code next} when the handshake at the first byte is complete; at once if there is none. */
+    void afterFirstHandshake(Runnable next) {
+        TlsHandler handler = handler();
+        if (endpoint instanceof LinkEndpoint.Dialled dialled
+                && dialled.settings().isTlsFirst()) {
+            start(next);
+        } else if (handler != null && !handler.isAfterInfo()) {
+            onSecured = next;
+        } else {
+            next.run();
+        }
+    }
+
+    /** The listener has added the handler to an accepted socket, so such a link never reads plain text. */
+    void start(Runnable next) {
+        if (session != null) {
+            next.run();
+            return;
+        }
+        onSecured = next;
+        if (endpoint instanceof LinkEndpoint.Dialled dialled && handler() == null) {
+            link.input().discard(); // anybody on the path could have added plain text after INFO
+            socket.pipeline()
+                    .addFirst(dialled.tls()
+                            .newHandler(dialled.certifiedHost(), dialled.url().port()));
+        }
+    }
+
+    /** @param failure null if the handshake has succeeded */
+    void onHandshakeEnded(@Nullable Throwable failure) {
+        if (failure != null) {
+            onError(failure);
+            return;
+        }
+        if (session != null || link.isClosed()) {
+            return;
+        }
+        SSLSession agreed = Objects.requireNonNull(handler()).engine().getSession();
+        try {
+            check(chainOf(agreed));
+        } catch (CertificateException e) {
+            onError(e);
+            return;
+        }
+        session = agreed;
+        onSecured.run();
+    }
+
+    private void check(X509Certificate[] chain) throws CertificateException {
+        if (endpoint instanceof LinkEndpoint.Dialled dialled) {
+            dialled.tls().checkServer(chain);
+        } else if (endpoint instanceof LinkEndpoint.Accepted accepted) {
+            ServerTls tls = Objects.requireNonNull(accepted.tls());
+            tls.checkClient(chain);
+        }
+    }
+
+    /** With TLS 1.3, a dialler learns only after its handshake that its certificate was refused. */
+    void onError(Throwable cause) {
+        link.fail(
+                "TLS handshake error: " + TlsErrors.ofHandshake(cause),
+                "",
+                link.wasEstablished() ? CloseReason.READ_ERROR : CloseReason.TLS_HANDSHAKE_FAILURE);
+    }
+
+    private static X509Certificate[] chainOf(SSLSession session) {
+        try {
+            return Stream.of(session.getPeerCertificates()).toArray(X509Certificate[]::new);
+        } catch (SSLPeerUnverifiedException e) {
+            return new X509Certificate[0]; // the other server was not asked for one
+        }
+    }
+
+    /** Any thread. */
+    boolean isSecure() {
+        return session != null;
+    }
+
+    @Nullable
+    X509Certificate peerCertificate() {
+        SSLSession agreed = session;
+        return agreed == null ? null : Stream.of(chainOf(agreed)).findFirst().orElse(null);
+    }
+
+    /** Any thread: such as 1.3; empty without TLS. */
+    String version() {
+        SSLSession agreed = session;
+        return agreed == null ? "" : agreed.getProtocol().replace("TLSv", "");
+    }
+
+    /** Any thread. */
+    String cipherSuite() {
+        SSLSession agreed = session;
+        return agreed == null ? "" : agreed.getCipherSuite();
+    }
+
+    int bufferBytes() {
+        TlsHandler handler = handler();
+        return handler == null ? 0 : handler.bufferBytes();
+    }
+}

@@ -1,0 +1,139 @@
+package io.stanchion.gateway.link.leaf;
+
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkListener;
+import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.wire.LinkJson;
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The port for spokes, and what all its links share: who may log in, and what INFO says. Thread-safe. */
+final class LeafPort {
+    private final LinkContext context;
+    private final LinkListener listener;
+    private final Function<String, LoopDetector> loopDetectors;
+    private final Spokes spokes;
+
+    private volatile Settings settings;
+
+    // Guarded by this.
+    private List<String> ownUrls = List.of();
+    private boolean isOpen;
+
+    /**
+     * A configuration whose files have been read.
+     *
+     * @param users null if spokes log in like clients
+     */
+    record Settings(
+            LeafConfig config,
+            @Nullable ServerTls tls,
+            @Nullable Authenticator users) {}
+
+    /** Reserves the port. */
+    LeafPort(LinkContext context, Settings settings, Function<String, LoopDetector> loopDetectors) throws IOException {
+        this.context = context;
+        this.settings = settings;
+        this.loopDetectors = loopDetectors;
+        this.spokes = new Spokes(context);
+        this.listener = context.reserve(
+                LinkProtocol.LEAF,
+                settings.config.listener().host(),
+                settings.config.listener().port());
+        try {
+            reconfigure(settings);
+        } catch (IOException | RuntimeException e) {
+            listener.close();
+            throw e;
+        }
+    }
+
+    static Settings load(LeafConfig config) throws IOException {
+        TlsSettings tls = config.listener().tls();
+        LeafConfig.Authorization own = config.listener().authorization();
+        return new Settings(
+                config,
+                tls.isOn() ? ServerTls.load(tls, "leafnodes.tls") : null,
+                own.users().isEmpty()
+                        ? null
+                        : new Authenticator(own.users(), "", own.timeoutMillis(), ConnectionType.LEAFNODE));
+    }
+
+    synchronized void open() throws IOException {
+        context.server().clientPort(ConnectionType.STANDARD).listenToLogins(spokes::renewLogins);
+        context.facts().listen(Topic.LEAF_URL, spokes::sendUrls);
+        listener.open(link -> new AcceptedLeaf(context, link, this));
+        isOpen = true;
+        advertise();
+    }
+
+    synchronized void reconfigure(Settings changed) throws IOException {
+        LeafConfig.Listener config = changed.config.listener();
+        ownUrls = listener.urls(config.advertise());
+        settings = changed;
+        listener.configure(changed.config.timeouts(config.authorization().timeoutMillis()), changed.tls);
+        spokes.renewLogins(account -> true);
+        advertise();
+    }
+
+    private void advertise() {
+        context.facts().set(Topic.LEAF_URL, isOpen && !config().noAdvertise() ? ownUrls : List.of());
+        spokes.sendUrls();
+    }
+
+    /** Stops accepting spokes. Links stay up. */
+    synchronized void close() {
+        isOpen = false;
+        listener.close();
+        advertise();
+    }
+
+    int boundPort() {
+        return listener.port();
+    }
+
+    LeafConfig.Listener config() {
+        return settings.config.listener();
+    }
+
+    Authenticator authenticator() {
+        Authenticator own = settings.users;
+        return own == null ? context.server().authenticator().forConnectionType(ConnectionType.LEAFNODE) : own;
+    }
+
+    Spokes spokes() {
+        return spokes;
+    }
+
+    LoopDetector loopDetector(String account) {
+        return loopDetectors.apply(account);
+    }
+
+    /** The addresses at which spokes reach the nodes of this cluster. */
+    List<String> urls() {
+        return config().noAdvertise() ? List.of() : List.copyOf(context.facts().ofAll(Topic.LEAF_URL));
+    }
+
+    /**
+     * The fields of every INFO. Without {@code client_id} or {@code leafnode_urls}, even an empty list, a spoke believes that it has reached a
+     * port for clients. There is no {@code cluster}: a spoke would keep our markers from its other links to us, and so hide a loop.
+     */
+    LinkJson newInfo(long linkId, List<String> urls) {
+        TlsSettings tls = config().tls();
+        return context.newInfo()
+                .put("proto", 1)
+                .put("client_id", linkId)
+                .put("auth_required", true)
+                .putIfSet("tls_required", tls.isOn())
+                .putIfSet("tls_verify", tls.clientCertificate() != TlsSettings.ClientCertificate.NONE)
+                .put("leafnode_urls", urls)
+                .put("info_on_connect", true);
+    }
+}

@@ -1,0 +1,211 @@
+package io.stanchion.gateway.link.leaf;
+
+import io.stanchion.gateway.connection.ConnectionCost;
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.link.Link;
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.JwtException;
+import io.stanchion.gateway.security.JwtPrincipal;
+import io.stanchion.gateway.security.JwtVerifier;
+import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.wire.Credentials;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out who a spoke is, with the methods for clients, and whether that user may still be linked. Owned by the link's event loop. */
+final class SpokeLogin {
+    private final LinkContext context;
+    private final Link link;
+    private final LeafPort port;
+    private final String nonce = Nkey.newNonce();
+
+    /** Null until the login has succeeded. */
+    private @Nullable User user;
+
+    /** Null unless the spoke has logged in with a JWT. */
+    private @Nullable JwtPrincipal principal;
+
+    /** Whether the spoke was accepted without credentials or a certificate. A reload may revoke that access. */
+    private boolean isAnonymous;
+
+    private int jwtLength;
+    private @Nullable Runnable queuedCheck;
+    private @Nullable CompletableFuture<String> accountFetch;
+    private @Nullable Future<?> renewal;
+
+    SpokeLogin(LinkContext context, Link link, LeafPort port) {
+        this.context = context;
+        this.link = link;
+        this.port = port;
+    }
+
+    String nonce() {
+        return nonce;
+    }
+
+    /** @param onAccepted called at once or later on the event loop; for wrong credentials, the link is closed instead */
+    void check(Credentials shown, Runnable onAccepted) {
+        Authenticator authenticator = port.authenticator();
+        JwtVerifier verifier = authenticator.jwtVerifier();
+        if (verifier != null) {
+            link.pauseReading();
+            jwtLength = shown.jwt().length();
+            checkJwt(verifier, shown, onAccepted);
+        } else if (shown.nkey().isEmpty()
+                && port.config().tls().clientCertificate() == TlsSettings.ClientCertificate.IS_LOGIN) {
+            checkCertificate(authenticator, onAccepted);
+        } else {
+            Credentials withoutJwt = shown.withJwt(""); // as in nats-server, it is ignored if no operator is trusted
+            isAnonymous = withoutJwt.isEmpty();
+            link.authenticate(authenticator, withoutJwt, nonce, found -> {
+                user = found;
+                onAccepted.run();
+            });
+        }
+    }
+
+    private void checkCertificate(Authenticator authenticator, Runnable onAccepted) {
+        X509Certificate certificate = link.peerCertificate();
+        user = certificate == null ? null : authenticator.find(certificate);
+        if (user != null) {
+            onAccepted.run();
+        } else {
+            link.failLogin(
+                    certificate == null
+                            ? ""
+                            : certificate.getSubjectX500Principal().getName());
+        }
+    }
+
+    private void checkJwt(JwtVerifier verifier, Credentials shown, Runnable onAccepted) {
+        Runnable check = () -> {
+            try {
+                JwtPrincipal found = verifier.check(shown, nonce, link.ip(), ConnectionType.LEAFNODE);
+                link.execute(() -> {
+                    queuedCheck = null;
+                    principal = found;
+                    user = found.user();
+                    onAccepted.run();
+                    link.resumeReading();
+                });
+            } catch (JwtException e) {
+                link.execute(() -> fetchAccountOrRefuse(verifier, e, () -> checkJwt(verifier, shown, onAccepted)));
+            }
+        };
+        queuedCheck = check;
+        context.gateway().authExecutor().add(link.ip(), check);
+    }
+
+    /** The JWT of an unknown account is fetched once. */
+    private void fetchAccountOrRefuse(JwtVerifier verifier, JwtException refusal, Runnable checkAgain) {
+        boolean mayFetch = accountFetch == null && !refusal.missingAccount().isEmpty();
+        accountFetch = mayFetch ? verifier.tryFetchAccount(refusal.missingAccount(), link.ip()) : null;
+        if (accountFetch == null) {
+            link.failLoginFor(String.valueOf(refusal.getMessage()));
+            return;
+        }
+        var unused = accountFetch.thenAccept(failure -> link.execute(
+                failure.isEmpty() ? checkAgain : () -> link.failLoginFor(refusal.getMessage() + ": " + failure)));
+    }
+
+    /** Looks the user up again, after a change of the configuration or of a JWT. Closes the link, and returns false, if it may not stay. */
+    boolean renew() {
+        Authenticator authenticator = port.authenticator();
+        JwtVerifier verifier = authenticator.jwtVerifier();
+        if (principal != null && verifier != null) {
+            return renewJwt(verifier, principal);
+        }
+        User before = Objects.requireNonNull(user);
+        User present = isAnonymous ? authenticator.beforeConnect() : authenticator.renewed(before);
+        if (present == null) {
+            link.fail(
+                    "authentication error - User \"" + before.name() + "\" may no longer be connected",
+                    "Authorization Violation",
+                    CloseReason.AUTHENTICATION_FAILURE);
+            return false;
+        }
+        user = present;
+        return true;
+    }
+
+    private boolean renewJwt(JwtVerifier verifier, JwtPrincipal before) {
+        try {
+            principal = verifier.renew(before);
+            user = principal.user();
+            return true;
+        } catch (JwtException e) {
+            link.fail(
+                    "JWT User " + before.user().name() + " is disconnected: " + e.getMessage(),
+                    e.failure().error(),
+                    CloseReason.of(e.failure()));
+            return false;
+        }
+    }
+
+    /** Runs the task when a time limit of the JWT expires. */
+    void scheduleRenewal(Runnable task) {
+        cancelRenewal();
+        if (principal != null && principal.expires()) {
+            renewal = link.schedule(task, principal.millisToRenewal(Instant.now()));
+        }
+    }
+
+    private void cancelRenewal() {
+        if (renewal != null) {
+            renewal.cancel(false);
+        }
+    }
+
+    /** The user, in the account of the link. */
+    User user() {
+        User present = Objects.requireNonNull(user);
+        String account = port.config().authorization().account();
+        boolean needsNoLogin =
+                present.equals(User.ANONYMOUS) && !port.authenticator().isRequired();
+        return needsNoLogin && !account.isEmpty() ? present.in(account) : present;
+    }
+
+    /** The name under which the link owns streaming sessions. */
+    String identity() {
+        return principal == null ? user().name() : principal.identity();
+    }
+
+    /** The limits of the account, lowered by those of the JWT. */
+    AccountRules.Limits limits() {
+        AccountRules.Limits account = context.accounts().named(user().account()).limits();
+        JwtPrincipal.Limits jwt = principal == null ? JwtPrincipal.Limits.NONE : principal.limits();
+        return new AccountRules.Limits(
+                account.connectionsMax(),
+                lower(account.subscriptionsMax(), jwt.subscriptions()),
+                lower(account.payloadMaxBytes(), jwt.payloadBytes()),
+                lower(account.leafLinksMax(), jwt.connections()));
+    }
+
+    private static int lower(int ofAccount, long ofJwt) {
+        return ofJwt < 0 ? ofAccount : (int) Math.min(ofAccount, ofJwt);
+    }
+
+    /** The heap that a JWT and its permissions take; users of the configuration are shared. */
+    long heapBytes() {
+        return principal == null ? 0 : ConnectionCost.ofJwt(jwtLength, user().permissions());
+    }
+
+    void onClosed() {
+        cancelRenewal();
+        if (queuedCheck != null) {
+            context.gateway().authExecutor().remove(link.ip(), queuedCheck);
+        }
+        if (accountFetch != null) {
+            accountFetch.cancel(false);
+        }
+    }
+}

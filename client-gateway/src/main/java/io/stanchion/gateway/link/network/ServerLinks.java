@@ -1,0 +1,108 @@
+package io.stanchion.gateway.link.network;
+
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkService;
+import io.stanchion.gateway.link.leaf.LeafNodes;
+import io.stanchion.gateway.link.route.RouteConfig;
+import io.stanchion.gateway.link.route.Routes;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.supercluster.SuperCluster;
+import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The leaf nodes, the super-cluster and the routes of a node, started, reloaded and stopped together. Used by one thread at a time. */
+public final class ServerLinks implements AutoCloseable {
+    private final LinkContext context;
+    private final List<LinkService> services = new ArrayList<>();
+
+    /** Exists even without settings, because a reload may add the first remote. */
+    private final LeafNodes leafNodes;
+
+    private final @Nullable SuperCluster superCluster;
+    private final @Nullable Routes routes;
+
+    /**
+     * Reads the certificates, and reserves the ports.
+     *
+     * @throws IOException if a file is unusable or a port is in use; no port stays reserved then
+     */
+    public ServerLinks(LinkContext context, LinksConfig config) throws IOException {
+        this.context = context;
+        SuperClusterConfig ofSuperCluster = config.superCluster();
+        RouteConfig ofRoutes = config.routes();
+        try {
+            this.leafNodes = add(new LeafNodes(context, config.leaf()));
+            this.superCluster = ofSuperCluster == null ? null : add(new SuperCluster(context, ofSuperCluster));
+            this.routes = ofRoutes == null ? null : add(new Routes(context, ofRoutes));
+        } catch (IOException | RuntimeException e) {
+            services.forEach(LinkService::close);
+            throw e;
+        }
+    }
+
+    private <T extends LinkService> T add(T service) {
+        services.add(service);
+        return service;
+    }
+
+    /**
+     * Begins to listen and to dial.
+     *
+     * @throws IOException if another process has bound a port since its reservation; the other kinds of links work nevertheless
+     */
+    public void open() throws IOException {
+        IOException failure = null;
+        for (LinkService service : services) {
+            try {
+                service.open();
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /**
+     * Applies settings with the same ports and names, and reads all files again.
+     *
+     * @throws IOException if a file is unusable; then nothing changes
+     */
+    public void reconfigure(LinksConfig changed) throws IOException {
+        changed.checkFiles();
+        leafNodes.reconfigure(changed.leaf());
+        if (superCluster != null) {
+            superCluster.reconfigure(Objects.requireNonNull(changed.superCluster()));
+        }
+        if (routes != null) {
+            routes.reconfigure(Objects.requireNonNull(changed.routes()));
+        }
+    }
+
+    /** Tells other servers to prefer the other nodes. The links stay. */
+    public void becomeLameDuck() {
+        services.forEach(LinkService::becomeLameDuck);
+    }
+
+    /** Any thread. */
+    public NetworkStatus status() {
+        return context.links()
+                .status(services.stream()
+                        .map(LinkService::status)
+                        .filter(service ->
+                                service.port() > 0 || !service.remotes().isEmpty())
+                        .toList());
+    }
+
+    /** Call it before the NATS server is closed, whose event loops the links use. */
+    @Override
+    public void close() {
+        context.closeLinks();
+        services.forEach(LinkService::close);
+    }
+}

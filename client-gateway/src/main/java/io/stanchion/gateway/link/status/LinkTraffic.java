@@ -1,0 +1,22 @@
+package io.stanchion.gateway.link.status;
+
+/**
+ * The messages that have crossed links, and the bytes of their headers and payloads.
+ *
+ * @param inOversized skipped because they exceed this node's {@code max_payload}
+ * @param outOversized skipped because they exceed that of the other server
+ */
+public record LinkTraffic(
+        long inMessages, long inBytes, long inOversized, long outMessages, long outBytes, long outOversized) {
+    public static final LinkTraffic NONE = new LinkTraffic(0, 0, 0, 0, 0, 0);
+
+    public LinkTraffic plus(LinkTraffic other) {
+        return new LinkTraffic(
+                inMessages + other.inMessages,
+                inBytes + other.inBytes,
+                inOversized + other.inOversized,
+                outMessages + other.outMessages,
+                outBytes + other.outBytes,
+                outOversized + other.outOversized);
+    }
+}

@@ -1,0 +1,41 @@
+package io.stanchion.gateway.link.status;
+
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * All links of a node at one moment.
+ *
+ * @param services the kinds of link that are configured
+ * @param links the established links, oldest first
+ */
+public record NetworkStatus(
+        List<LinkServiceStatus> services, List<LinkStatus> links, Map<LinkProtocol, LinkTotals> totals) {
+    public static final NetworkStatus NONE = new NetworkStatus(List.of(), List.of(), Map.of());
+
+    public Optional<LinkServiceStatus> service(LinkProtocol protocol) {
+        return services.stream().filter(each -> each.protocol() == protocol).findFirst();
+    }
+
+    public List<LinkStatus> links(LinkProtocol protocol) {
+        return links.stream().filter(link -> link.protocol() == protocol).toList();
+    }
+
+    public LinkTotals totals(LinkProtocol protocol) {
+        return totals.getOrDefault(protocol, LinkTotals.NONE);
+    }
+
+    /** Of all links since the start of the node. */
+    public LinkTraffic traffic() {
+        return totals.values().stream().map(LinkTotals::traffic).reduce(LinkTraffic.NONE, LinkTraffic::plus);
+    }
+
+    /** The number of leaf links of an account. */
+    public int leafNodes(String account) {
+        return (int) links(LinkProtocol.LEAF).stream()
+                .filter(link -> link.identity().account().equals(account))
+                .count();
+    }
+}

@@ -1,0 +1,110 @@
+package io.stanchion.gateway.stan;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.service.Publication;
+import io.stanchion.proto.command.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/** A publish that came through a link, see {@link RequestLog}. Owned by the log, one thread at a time. */
+final class LinkPublication implements Publication {
+    private final PendingPublication publication;
+    private final LinkSender link;
+    private final FencedRefusals refusals;
+    private final long epoch;
+
+    LinkPublication(PendingPublication publication, LinkSender link, FencedRefusals refusals) {
+        this.publication = publication;
+        this.link = link;
+        this.refusals = refusals;
+        this.epoch = link.epoch();
+    }
+
+    int pendingBytes() {
+        return recordBytes() + answerBytes() + RequestLog.REQUEST_BYTES;
+    }
+
+    @Override
+    public long linkEpoch() {
+        return epoch;
+    }
+
+    /**
+     * Only links to the same server fence each other. A client may move to a server whose link is older, and its messages must not be refused
+     * there.
+     */
+    @Override
+    public int instance() {
+        return publication.instance() + (link.serverKey() << 2 | 2);
+    }
+
+    @Override
+    public void onStored() {
+        link.addPendingBytes(-pendingBytes());
+        publication.onStored();
+    }
+
+    @Override
+    public void onRefused(Refusal reason) {
+        link.addPendingBytes(-pendingBytes());
+        publication.releaseContent();
+        refusals.send(epoch, reason, answerBytes() + RequestLog.REQUEST_BYTES, () -> publication.onRefused(reason));
+    }
+
+    @Override
+    public void onDropped() {
+        link.addPendingBytes(-pendingBytes());
+        publication.onDropped();
+    }
+
+    @Override
+    public String channel() {
+        return publication.channel();
+    }
+
+    @Override
+    public ByteString connId() {
+        return publication.connId();
+    }
+
+    @Override
+    public String clientId() {
+        return publication.clientId();
+    }
+
+    @Override
+    public String publisher() {
+        return publication.publisher();
+    }
+
+    @Override
+    public String restrictedUser() {
+        return publication.restrictedUser();
+    }
+
+    @Override
+    public long connectedNanos() {
+        return publication.connectedNanos();
+    }
+
+    @Override
+    public @Nullable ByteBuf largeData() {
+        return publication.largeData();
+    }
+
+    @Override
+    public int recordBytes() {
+        return publication.recordBytes();
+    }
+
+    @Override
+    public int answerBytes() {
+        return publication.answerBytes();
+    }
+
+    @Override
+    public void writeRecord(byte[] target, int offset) {
+        publication.writeRecord(target, offset);
+    }
+}

@@ -1,0 +1,33 @@
+package io.stanchion.gateway.core;
+
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
+import java.util.List;
+
+/** A streaming service with these requests, without sessions, that permits every delivery. */
+public record FixedStreamingGuard(List<Subject> requests) implements StreamingGuard {
+    @Override
+    public boolean isRequest(Subject subject) {
+        return requests.stream().anyMatch(pattern -> pattern.matches(subject));
+    }
+
+    @Override
+    public boolean isAck(Subject subject) {
+        return false;
+    }
+
+    @Override
+    public boolean hasSession(Login login, String inboxPrefix) {
+        return false;
+    }
+
+    @Override
+    public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
+        return true;
+    }
+
+    @Override
+    public Subject exclusiveSubject() {
+        return null;
+    }
+}

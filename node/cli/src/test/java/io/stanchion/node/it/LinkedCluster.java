@@ -1,0 +1,220 @@
+package io.stanchion.node.it;
+
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.streaming.NatsStreaming;
+import io.nats.streaming.Options;
+import io.nats.streaming.StreamingConnection;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.Arguments;
+
+/** A cluster that is linked to a real NATS server, and the clients of that server. Used by one test thread. */
+final class LinkedCluster implements AutoCloseable {
+    /** What the cluster is to the real server. */
+    enum Kind {
+        HUB("/leafz"),
+        SPOKE("/leafz"),
+        SUPER_CLUSTER("/gatewayz"),
+        ROUTE("/routez");
+
+        final String page;
+
+        Kind(String page) {
+            this.page = page;
+        }
+
+        String ofServer(int port, List<Integer> nodePorts) {
+            return switch (this) {
+                case HUB -> "leafnodes { remotes: [{ urls: %s }] }".formatted(urls(nodePorts));
+                case SPOKE -> "leafnodes { %s }".formatted(listen(port));
+                case SUPER_CLUSTER ->
+                    "gateway { name: far, %s, gateways: [{ name: near, urls: %s }] }"
+                            .formatted(listen(port), urls(nodePorts));
+                case ROUTE -> "cluster { name: near, %s }".formatted(listen(port));
+            };
+        }
+
+        String ofNode(int port, int serverPort) {
+            String server = urls(List.of(serverPort));
+            return switch (this) {
+                case HUB -> "leafnodes { %s }%n".formatted(listen(port));
+                case SPOKE -> "leafnodes { remotes: [{ urls: %s }] }%n".formatted(server);
+                case SUPER_CLUSTER ->
+                    "gateway { name: near, %s, gateways: [{ name: far, urls: %s }] }%n".formatted(listen(port), server);
+                case ROUTE ->
+                    "cluster { name: near, nats_routes: true, %s, routes: %s }%n".formatted(listen(port), server);
+            };
+        }
+    }
+
+    private final Kind kind;
+    private final ReferenceServer reference;
+    private final TestCluster cluster;
+    private final List<Connection> connections = new ArrayList<>();
+    private final Queue<String> lost = new ConcurrentLinkedQueue<>();
+
+    private LinkedCluster(Kind kind, ReferenceServer reference, TestCluster cluster) {
+        this.kind = kind;
+        this.reference = reference;
+        this.cluster = cluster;
+    }
+
+    /** For a parameterized test: each kind with each version. */
+    static Stream<Arguments> all() {
+        return Stream.of(Kind.values())
+                .flatMap(kind -> Stream.of(Version.values()).map(version -> Arguments.of(kind, version)));
+    }
+
+    static LinkedCluster start(Kind kind, Version version, int size) throws IOException, InterruptedException {
+        return start(kind, version, size, List.of());
+    }
+
+    /** Returns when all links are up, and the streaming service answers the clients of the real server. */
+    static LinkedCluster start(Kind kind, Version version, int size, List<String> streamingSettings)
+            throws IOException, InterruptedException {
+        int serverPort = LoopbackPorts.free(1);
+        List<Integer> ports = freePorts(size);
+        return start(
+                kind,
+                version,
+                kind.ofServer(serverPort, ports),
+                index -> kind.ofNode(ports.get(index), serverPort),
+                size,
+                streamingSettings);
+    }
+
+    /** With the link settings of the caller, for the real server and for the node with each index. */
+    static LinkedCluster start(
+            Kind kind,
+            Version version,
+            String ofServer,
+            IntFunction<String> ofNode,
+            int size,
+            List<String> streamingSettings)
+            throws IOException, InterruptedException {
+        ReferenceServer reference = ReferenceServer.start(version, "reference", ofServer);
+        AutoCloseable started = reference;
+        try {
+            LinkedCluster linked =
+                    new LinkedCluster(kind, reference, TestCluster.startWith(ofNode, size, streamingSettings));
+            started = linked;
+            linked.awaitLinks();
+            return linked;
+        } catch (IOException | InterruptedException | RuntimeException | AssertionError e) {
+            e.addSuppressed(new AssertionError("the real server has logged:\n" + reference.log()));
+            try {
+                started.close();
+            } catch (Exception | AssertionError alsoFailed) {
+                e.addSuppressed(alsoFailed);
+            }
+            throw e;
+        }
+    }
+
+    static List<Integer> freePorts(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(index -> LoopbackPorts.free(1))
+                .toList();
+    }
+
+    static String listen(int port) {
+        return "listen: \"127.0.0.1:" + port + "\"";
+    }
+
+    static String urls(List<Integer> ports) {
+        return ports.stream()
+                .map(port -> "\"nats://127.0.0.1:" + port + "\"")
+                .collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    void awaitLinks() throws IOException, InterruptedException {
+        await().until(() -> kind == Kind.HUB
+                || cluster.nodes().stream()
+                        .allMatch(node -> node.page(kind.page).findValue("rtt") != null));
+        Connection probe = connect();
+        await().until(() ->
+                probe.request("_STAN.discover." + cluster.clusterId(), new byte[0], Duration.ofSeconds(1)) != null);
+    }
+
+    TestCluster cluster() {
+        return cluster;
+    }
+
+    ReferenceServer reference() {
+        return reference;
+    }
+
+    /** The node at which the requests of the real server's clients enter the cluster. */
+    TestNode awaitServingNode() {
+        return await().until(
+                        () -> cluster.nodes().stream()
+                                .filter(node -> node.isRunning() && serves(node))
+                                .toList(),
+                        serving -> serving.size() == 1)
+                .get(0);
+    }
+
+    private boolean serves(TestNode node) {
+        return kind == Kind.SUPER_CLUSTER
+                ? !node.page(kind.page).path("inbound_gateways").isEmpty()
+                : node.page(kind.page).findValuesAsText("streaming").contains("served");
+    }
+
+    /** A client of the real server. */
+    Connection connect() throws IOException, InterruptedException {
+        return connect(reference.url());
+    }
+
+    Connection connect(String url) throws IOException, InterruptedException {
+        Connection connection = Nats.connect(new io.nats.client.Options.Builder()
+                .server(url)
+                .ignoreDiscoveredServers()
+                .connectionTimeout(TIMEOUT)
+                .build());
+        connections.add(connection);
+        return connection;
+    }
+
+    /** A streaming session at the real server. */
+    StreamingConnection open(String clientId) throws IOException, InterruptedException {
+        return NatsStreaming.connect(
+                cluster.clusterId(),
+                clientId,
+                new Options.Builder()
+                        .natsConn(connect())
+                        .connectWait(TIMEOUT)
+                        .pubAckWait(TIMEOUT)
+                        .connectionLostHandler((session, cause) -> lost.add(clientId))
+                        .build());
+    }
+
+    /** The IDs of the clients that have lost their session. */
+    Queue<String> lost() {
+        return lost;
+    }
+
+    @Override
+    public void close() throws IOException, InterruptedException {
+        try (reference;
+                cluster) {
+            for (Connection connection : connections) {
+                connection.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.stanchion.node.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.stanchion.proto.stan.PubAck;
+import io.stanchion.proto.stan.PubMsg;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Publishes the numbers from 0 at a fixed rate, whether they are answered or not, and records the answers. Thread-safe. */
+final class SteadyPublisher implements AutoCloseable {
+    private static final int PER_MILLISECOND = 2;
+
+    private final Connection connection;
+    private final String subject;
+    private final PubMsg template;
+    private final String inbox;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final AtomicInteger next = new AtomicInteger();
+    private final Set<Integer> acknowledged = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> refused = ConcurrentHashMap.newKeySet();
+    private final AtomicLong lastAckNanos = new AtomicLong();
+    private final AtomicLong pauseNanosMax = new AtomicLong();
+
+    /** @param clientId of an open session */
+    SteadyPublisher(Connection connection, String clusterId, String clientId, String channel) {
+        this.connection = connection;
+        this.subject = "_STAN.pub." + clusterId + "." + channel;
+        this.template =
+                PubMsg.newBuilder().setClientId(clientId).setSubject(channel).build();
+        this.inbox = connection.createInbox();
+        connection.createDispatcher(this::onAnswer).subscribe(inbox);
+        var unused = timer.scheduleWithFixedDelay(this::publish, 0, 1, TimeUnit.MILLISECONDS);
+    }
+
+    private void publish() {
+        for (int i = 0; i < PER_MILLISECOND; i++) {
+            String number = Integer.toString(next.getAndIncrement());
+            PubMsg message = template.toBuilder()
+                    .setGuid(number)
+                    .setData(ByteString.copyFromUtf8(number))
+                    .build();
+            connection.publish(subject, inbox, message.toByteArray());
+        }
+    }
+
+    private void onAnswer(Message answer) {
+        if (answer.isStatusMessage()) {
+            return; // no responders
+        }
+        PubAck ack = parse(answer);
+        if (ack.getError().isEmpty()) {
+            long now = System.nanoTime();
+            long before = lastAckNanos.getAndSet(now);
+            pauseNanosMax.accumulateAndGet(before == 0 ? 0 : now - before, Math::max);
+            acknowledged.add(Integer.valueOf(ack.getGuid()));
+        } else {
+            refused.add(Integer.valueOf(ack.getGuid()));
+        }
+    }
+
+    private static PubAck parse(Message answer) {
+        try {
+            return PubAck.parseFrom(answer.getData());
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Waits until a few hundred messages are acknowledged that are published from now on. */
+    void awaitProgress() {
+        int first = next.get();
+        await().until(() ->
+                acknowledged.stream().filter(number -> number >= first).count() >= 500);
+    }
+
+    /** The longest time without an ack. */
+    Duration longestPause() {
+        return Duration.ofNanos(pauseNanosMax.get());
+    }
+
+    /** Checks the content of the channel against the answers. */
+    void assertStoredOnceAndInOrder(List<Integer> stored) {
+        assertThat(stored).isSorted().doesNotHaveDuplicates();
+        Set<Integer> all = Set.copyOf(stored);
+        assertThat(acknowledged.stream().filter(number -> !all.contains(number)))
+                .as("acknowledged, but lost")
+                .isEmpty();
+        assertThat(refused.stream().filter(all::contains))
+                .as("refused, but stored")
+                .isEmpty();
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        timer.shutdown();
+        assertThat(timer.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+    }
+}

@@ -1,0 +1,239 @@
+package io.stanchion.node.it;
+
+import static io.stanchion.node.it.LinkedCluster.listen;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
+import io.nats.streaming.NatsStreaming;
+import io.nats.streaming.Options;
+import io.nats.streaming.StreamingConnection;
+import io.nats.streaming.SubscriptionOptions;
+import io.stanchion.node.it.LinkedCluster.Kind;
+import io.stanchion.proto.StanErrors;
+import io.stanchion.proto.stan.PubMsg;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Soak;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The rights of a link to a real NATS server, rivals behind it, imported services and large messages. */
+@Soak
+class StreamingLinkRulesIT {
+    private static final String EACH_LINK = "io.stanchion.node.it.LinkedCluster#all";
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldKeepARestrictedLeafOutOfForbiddenChannelsAndOfTheInboxesAndAcksOfOthers(Version version)
+            throws Exception {
+        int port = LoopbackPorts.free(1);
+        String node = """
+                authorization { timeout: 30, users: [
+                  { user: admin, password: pw }
+                  { user: edge, password: pw, permissions { channels { publish: "edge.*", subscribe: "edge.*" } } }
+                ] }
+                no_auth_user: admin
+                leafnodes { %s }
+                """.formatted(listen(port));
+        String server = "leafnodes { remotes: [{ url: \"nats://edge:pw@127.0.0.1:%d\" }] }".formatted(port);
+        try (LinkedCluster linked = LinkedCluster.start(Kind.HUB, version, server, index -> node, 1, List.of());
+                RawStanClient near =
+                        client(linked, linked.cluster().awaitLeader().clientPort());
+                RawStanClient far = client(linked, linked.reference().port())) {
+            var overheard = far.nats().subscribe("_INBOX.*.*");
+            RawSession other = open(near, "other");
+            RawSession edge = open(far, "edge");
+            RawSubscription secrets = other.subscribe("secret", options -> options.setMaxInFlight(1));
+            other.publish("secret", "first secret", "second secret");
+            secrets.awaitNew("first secret");
+
+            assertThat(far.publish("edge", "secret", "x").getError()).isEqualTo(StanErrors.NOT_PERMITTED);
+            assertThat(edge.refusedSubscribe("secret", options -> options)).isEqualTo(StanErrors.NOT_PERMITTED);
+            assertThat(far.publish("other", "edge.a", "x").getError()).isEqualTo(StanErrors.INVALID_PUBLISH);
+            far.ack(secrets.ackInbox(), "secret", 1);
+
+            RawSubscription own = edge.subscribe("edge.a", options -> options.setMaxInFlight(1));
+            edge.publish("edge.a", "one", "two");
+            own.awaitNew("one");
+            own.ack(1);
+            own.awaitNew("two");
+            secrets.expectSilence();
+            assertThat(overheard)
+                    .isNotEmpty()
+                    .noneMatch(message -> message.subject().equals(secrets.inbox()));
+            assertThat(linked.reference().page("/leafz?subs=1"))
+                    .contains("_STAN.pub.")
+                    .doesNotContain(secrets.inbox());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldApplyTheDenyListsOfARemoteToChannels(Version version) throws Exception {
+        int port = LoopbackPorts.free(1);
+        String node = """
+                leafnodes { remotes: [{ url: "nats://127.0.0.1:%d", deny_imports: "local.>", deny_exports: "secret.>" }] }
+                """.formatted(port);
+        String server = "leafnodes { %s }".formatted(listen(port));
+        try (LinkedCluster linked = LinkedCluster.start(Kind.SPOKE, version, server, index -> node, 1, List.of());
+                RawStanClient far = client(linked, linked.reference().port())) {
+            RawSession session = open(far, "alice");
+
+            assertThat(far.publish("alice", "local.a", "x").getError()).isEqualTo(StanErrors.NOT_PERMITTED);
+            assertThat(session.refusedSubscribe("secret.a", options -> options)).isEqualTo(StanErrors.NOT_PERMITTED);
+            session.publish("secret.a", "may be written");
+            session.subscribe("local.a", options -> options);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(EACH_LINK)
+    void shouldRefuseAPublishWhoseChannelDiffersFromItsSubject(Kind kind, Version version) throws Exception {
+        try (LinkedCluster linked = LinkedCluster.start(kind, version, 1);
+                RawStanClient far = client(linked, linked.reference().port())) {
+            open(far, "alice").publish("orders", "stored");
+            PubMsg disguised = PubMsg.newBuilder()
+                    .setClientId("alice")
+                    .setGuid("guid")
+                    .setSubject("orders")
+                    .build();
+
+            assertThat(far.publish("public", disguised).getError()).isEqualTo(StanErrors.INVALID_PUBLISH);
+            assertThat(linked.cluster().awaitLeader().storedMessages()).isEqualTo(1);
+        }
+    }
+
+    /** The rival is nats-streaming-server. It starts while the links are cut, because it would refuse to start next to us. */
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void shouldReportARivalAndStoreNothingInBoth(Kind kind) throws Exception {
+        try (ProxiedLinks links = new ProxiedLinks(kind);
+                TestCluster cluster = TestCluster.startWith(links::ofNode, ProxiedLinks.NODES, List.of());
+                StanClients near = new StanClients(cluster)) {
+            links.cutAll();
+            String settings = links.ofServer() + "streaming { id: \"%s\" }".formatted(cluster.clusterId());
+            try (ReferenceServer rival = ReferenceServer.start(Version.V2_9, "rival", settings)) {
+                links.healAll();
+                await().until(() -> cluster.nodes().stream()
+                        .anyMatch(node -> node.page(kind.page)
+                                .findValuesAsText("streaming")
+                                .contains("rival")));
+                await().until(() -> !isAnnouncedTo(rival, kind, cluster));
+
+                near.open("near", cluster.awaitFollower()).publish("orders", "near".getBytes(UTF_8));
+                try (StreamingConnection far = NatsStreaming.connect(
+                        cluster.clusterId(),
+                        "far",
+                        new Options.Builder().natsUrl(rival.url()).build())) {
+                    far.publish("orders", "far".getBytes(UTF_8));
+                    Received atRival = new Received();
+                    far.subscribe("orders", atRival, fromFirst());
+                    atRival.awaitTexts("far");
+                }
+
+                StreamingConnection reader = near.open("reader", cluster.awaitLeader());
+                reader.publish("orders", "marker".getBytes(UTF_8));
+                Received here = new Received();
+                reader.subscribe("orders", here, fromFirst());
+                here.awaitTexts("near", "marker");
+            }
+        }
+    }
+
+    private static boolean isAnnouncedTo(ReferenceServer server, Kind kind, TestCluster cluster)
+            throws IOException, InterruptedException {
+        String page = server.page(kind.page + "?subs=1&accs=1");
+        return page.contains("_STAN.sub." + cluster.clusterId()) || !page.contains("rtt");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldServeAnImportedServiceOnceForAHub(Version version) throws Exception {
+        int port = LoopbackPorts.free(1);
+        String node = """
+                accounts {
+                  EDGE { users: [{ user: edge, password: pw }], imports: [{ service: { account: SHOP, subject: price } }] }
+                  SHOP { users: [{ user: shop, password: pw }], exports: [{ service: price }] }
+                }
+                leafnodes { remotes: [{ url: "nats://127.0.0.1:%d", account: EDGE }] }
+                """.formatted(port);
+        String server = "leafnodes { %s }".formatted(listen(port));
+        try (LinkedCluster linked =
+                LinkedCluster.start(Kind.SPOKE, version, server, index -> node, 3, List.of("account: EDGE"))) {
+            Queue<String> requests = new ConcurrentLinkedQueue<>();
+            Connection shop = linked.connect(
+                    "nats://shop:pw@127.0.0.1:" + linked.cluster().awaitLeader().clientPort());
+            shop.createDispatcher(request -> {
+                        requests.add(new String(request.getData(), UTF_8));
+                        shop.publish(request.getReplyTo(), new byte[0]);
+                    })
+                    .subscribe("price");
+            Connection far = linked.connect();
+            await().until(() -> far.request("price", "probe".getBytes(UTF_8), Duration.ofSeconds(1)) != null);
+
+            for (int i = 0; i < 100; i++) {
+                assertThat(far.request("price", Integer.toString(i).getBytes(UTF_8), TIMEOUT))
+                        .isNotNull();
+            }
+
+            assertThat(requests.stream().filter(text -> !text.equals("probe"))).hasSize(100);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void shouldStoreAndDeliverLargeMessagesInOrderWithSmallOnes(Kind kind) throws Exception {
+        String limit = "max_payload: 4MB\n";
+        try (ProxiedLinks links = new ProxiedLinks(kind);
+                LinkedCluster linked = LinkedCluster.start(
+                        kind,
+                        Version.LATEST,
+                        limit + links.ofServer(),
+                        index -> limit + links.ofNode(index),
+                        ProxiedLinks.NODES,
+                        List.of())) {
+            StreamingConnection session = linked.open("alice");
+            Received received = new Received();
+            session.subscribe("orders", received, fromFirst());
+            Random random = new Random(1);
+            List<byte[]> payloads =
+                    List.of(new byte[10], new byte[3 << 20], new byte[10], new byte[(1 << 20) + 1], new byte[10]);
+            for (byte[] payload : payloads) {
+                random.nextBytes(payload);
+                session.publish("orders", payload, (guid, error) -> {});
+            }
+
+            received.awaitCount(payloads.size());
+            for (int i = 0; i < payloads.size(); i++) {
+                assertThat(received.all().get(i).getData()).isEqualTo(payloads.get(i));
+            }
+        }
+    }
+
+    private static SubscriptionOptions fromFirst() {
+        return new SubscriptionOptions.Builder()
+                .deliverAllAvailable()
+                .subscriptionTimeout(TIMEOUT)
+                .build();
+    }
+
+    private static RawStanClient client(LinkedCluster linked, int port) throws IOException {
+        return new RawStanClient(port, linked.cluster().clusterId());
+    }
+
+    private static RawSession open(RawStanClient client, String clientId) throws IOException {
+        assertThat(client.connect(clientId).getError()).isEmpty();
+        return new RawSession(client, clientId);
+    }
+}

@@ -1,0 +1,233 @@
+package io.stanchion.node.it;
+
+import static io.stanchion.node.it.LinkedCluster.listen;
+import static io.stanchion.node.it.LinkedCluster.urls;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
+import io.nats.client.Dispatcher;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.Subscription;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Soak;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Three nodes in a super-cluster. Their configuration names no other cluster. */
+@Soak
+class SuperClusterIT {
+    private static final int MESSAGES = 100;
+    private static final int REQUESTS = 10_000;
+    private static final int REQUESTS_IN_FLIGHT = 20;
+
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final List<Integer> gatewayPorts = LinkedCluster.freePorts(3);
+    private final List<Integer> leafPorts = LinkedCluster.freePorts(3);
+
+    @AfterEach
+    void close() throws Exception {
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+
+    private <T extends AutoCloseable> T add(T resource) {
+        open.push(resource);
+        return resource;
+    }
+
+    private TestCluster startNear() throws Exception {
+        return add(TestCluster.startWith(
+                index -> "gateway { name: near, %s }%nleafnodes { %s }%n"
+                        .formatted(listen(gatewayPorts.get(index)), listen(leafPorts.get(index))),
+                3,
+                List.of()));
+    }
+
+    private static String gateway(String name, String seed, int seedPort) {
+        return gateway(name, LoopbackPorts.free(1), seed, seedPort);
+    }
+
+    private static String gateway(String name, int port, String seed, int seedPort) {
+        return "gateway { name: %s, %s, gateways: [{ name: %s, urls: %s }] }%n"
+                .formatted(name, listen(port), seed, urls(List.of(seedPort)));
+    }
+
+    private Connection connect(int port) throws Exception {
+        return add(Nats.connect(new Options.Builder()
+                .server("nats://127.0.0.1:" + port)
+                .ignoreDiscoveredServers()
+                .connectionTimeout(TIMEOUT)
+                .build()));
+    }
+
+    private List<Connection> connect(TestCluster cluster) throws Exception {
+        List<Connection> clients = new ArrayList<>();
+        for (TestNode node : cluster.nodes()) {
+            clients.add(connect(node.clientPort()));
+        }
+        return clients;
+    }
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldGiveEachNodeItsOutboundLinksAndSurviveTheOnlyNodeThatOthersKnow(Version version) throws Exception {
+        TestCluster near = startNear();
+        int farPort = LoopbackPorts.free(1);
+        ReferenceServer far =
+                add(ReferenceServer.start(version, "far-1", gateway("far", farPort, "near", gatewayPorts.get(0))));
+        awaitOutbound(near, "far");
+        ReferenceServer third = add(ReferenceServer.start(version, "third-1", gateway("third", "far", farPort)));
+        awaitOutbound(near, "far", "third");
+        List<Connection> nodes = connect(near);
+        Connection atFar = connect(far.port());
+        assertOneCopyAndNearQueues(nodes, atFar);
+
+        near.nodes().get(0).stopAbruptly();
+
+        sync(atFar, nodes.get(1));
+        sync(connect(third.port()), nodes.get(2));
+        near.restart(near.nodes().get(0));
+        awaitOutbound(near, "far", "third");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldAnswerAllRequestsWithFreshInboxesAlsoFromBehindLeafNodes(Version version) throws Exception {
+        TestCluster near = startNear();
+        int hubPort = LoopbackPorts.free(1);
+        String hub = "accounts { SYS {} }%nsystem_account: SYS%nleafnodes { %s }%n".formatted(listen(hubPort));
+        ReferenceServer far =
+                add(ReferenceServer.start(version, "far-1", hub + gateway("far", "near", gatewayPorts.get(0))));
+        awaitOutbound(near, "far");
+        List<Connection> nodes = connect(near);
+        Connection atFar = connect(far.port());
+        Connection behindNear = connectBehind(version, "near-leaf", leafPorts.get(2));
+        Connection behindFar = connectBehind(version, "far-leaf", hubPort);
+
+        for (List<Connection> pair :
+                List.of(List.of(nodes.get(1), atFar), List.of(behindNear, atFar), List.of(nodes.get(1), behindFar))) {
+            assertAnswered(pair.get(0), pair.get(1));
+            assertAnswered(pair.get(1), pair.get(0));
+        }
+    }
+
+    private Connection connectBehind(Version version, String name, int hubPort) throws Exception {
+        String remote = "leafnodes { remotes: [{ urls: %s }] }".formatted(urls(List.of(hubPort)));
+        return connect(add(ReferenceServer.start(version, name, remote)).port());
+    }
+
+    @Test
+    void shouldLinkTwoClustersOfStanchion() throws Exception {
+        TestCluster near = startNear();
+        TestCluster far =
+                add(TestCluster.startWith(index -> gateway("far", "near", gatewayPorts.get(0)), 3, List.of()));
+        awaitOutbound(near, "far");
+        awaitOutbound(far, "near");
+        List<Connection> nodes = connect(near);
+        Connection atFar = connect(far.nodes().get(2).clientPort());
+
+        assertOneCopyAndNearQueues(nodes, atFar);
+        assertAnswered(nodes.get(1), atFar);
+    }
+
+    private static void awaitOutbound(TestCluster cluster, String... names) {
+        for (TestNode node : cluster.nodes()) {
+            await().untilAsserted(() -> {
+                TreeSet<String> linked = new TreeSet<>();
+                node.page("/gatewayz").path("outbound_gateways").fieldNames().forEachRemaining(linked::add);
+                assertThat(linked).as(node.id()).containsExactly(names);
+            });
+        }
+    }
+
+    /** Each client has a plain subscription. The queue group has a member at the last node, and one in the other cluster. */
+    private static void assertOneCopyAndNearQueues(List<Connection> nodes, Connection far) throws Exception {
+        List<Connection> all = new ArrayList<>(nodes);
+        all.add(far);
+        List<Subscription> plain =
+                all.stream().map(client -> client.subscribe("work")).toList();
+        Subscription nearMember = nodes.get(2).subscribe("work", "q");
+        Subscription farMember = far.subscribe("work", "q");
+
+        publishAtEach(all);
+        assertThat(plain).allMatch(each -> each.getPendingMessageCount() == 4 * MESSAGES);
+        assertThat(nearMember.getPendingMessageCount()).isEqualTo(3 * MESSAGES);
+        assertThat(farMember.getPendingMessageCount()).isEqualTo(MESSAGES);
+
+        farMember.unsubscribe();
+        publishAtEach(all);
+        assertThat(nearMember.getPendingMessageCount()).isEqualTo(7 * MESSAGES);
+
+        nearMember.unsubscribe();
+        Subscription onlyMember = far.subscribe("work", "q");
+        publishAtEach(all);
+        assertThat(onlyMember.getPendingMessageCount()).isEqualTo(4 * MESSAGES);
+    }
+
+    private static void publishAtEach(List<Connection> clients) {
+        clients.forEach(from -> clients.forEach(to -> sync(from, to)));
+        for (Connection client : clients) {
+            for (int i = 0; i < MESSAGES; i++) {
+                client.publish("work", null);
+            }
+        }
+        clients.forEach(from -> clients.forEach(to -> sync(from, to)));
+    }
+
+    private static void assertAnswered(Connection requester, Connection responder) throws Exception {
+        String subject = responder.createInbox();
+        Dispatcher service = responder
+                .createDispatcher(request -> responder.publish(request.getReplyTo(), request.getData()))
+                .subscribe(subject);
+        sync(requester, responder);
+        sync(responder, requester);
+        for (int done = 0; done < REQUESTS; done += REQUESTS_IN_FLIGHT) {
+            List<Subscription> inboxes = new ArrayList<>();
+            for (int i = 0; i < REQUESTS_IN_FLIGHT; i++) {
+                Subscription inbox = requester.subscribe(requester.createInbox());
+                requester.publish(
+                        subject, inbox.getSubject(), inbox.getSubject().getBytes(UTF_8));
+                inboxes.add(inbox);
+            }
+            for (Subscription inbox : inboxes) {
+                Message response = inbox.nextMessage(TIMEOUT);
+                assertThat(response)
+                        .as(
+                                "a response at %s after %d requests",
+                                requester.getServerInfo().getServerName(), done)
+                        .isNotNull();
+                assertThat(response.getData()).asString(UTF_8).isEqualTo(inbox.getSubject());
+                inbox.unsubscribe();
+            }
+        }
+        responder.closeDispatcher(service);
+    }
+
+    /** Returns when the publisher's server knows the subscriber's earlier interest, and the subscriber has all earlier messages. */
+    private static void sync(Connection publisher, Connection subscriber) {
+        for (int i = 0; i < 2; i++) { // a new link announces the existing interest in any order
+            Subscription marker = subscriber.subscribe(subscriber.createInbox());
+            await().pollDelay(Duration.ZERO).until(() -> {
+                publisher.publish(marker.getSubject(), null);
+                return marker.nextMessage(Duration.ofMillis(10)) != null;
+            });
+            marker.unsubscribe();
+        }
+    }
+}

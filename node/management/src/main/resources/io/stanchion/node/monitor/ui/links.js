@@ -1,0 +1,63 @@
+// The links of this node to other NATS servers.
+
+import {askPage} from './api.js';
+import {Table} from './dom.js';
+import {count, name} from './text.js';
+
+export const linkTable = new Table([
+  {title: 'Server or cluster', text: link => name(link.name), order: link => link.name},
+  {title: 'Kind', text: link => link.kind, order: link => link.kind},
+  {title: 'State', text: state, order: state, mark: link => isInTrouble(link) ? 'bad' : ''},
+  {title: 'Account', kind: 'minor', text: link => name(link.account ?? 'all'), order: link => link.account ?? ''},
+  {title: 'Address', kind: 'minor', text: link => link.address, order: link => link.address},
+  {title: 'Round trip', kind: 'minor', text: link => link.rtt?.replace(/(\.\d)\d+/, '$1') ?? '', order: link => link.name},
+  figure('Messages in', 'in_msgs'),
+  figure('Messages out', 'out_msgs'),
+  figure('Subscriptions', 'subscriptions')
+], link => link.key, 'This node has no link to another NATS server.');
+
+function figure(title, field) {
+  return {title, kind: 'number minor', text: link => link.isDown ? '' : count(link[field]), order: link => link[field] ?? -1};
+}
+
+function state(link) {
+  if (link.isDown) {
+    return 'not connected';
+  }
+  return {rival: 'same streaming cluster ID', standby: 'connected, streaming on another node'}[link.streaming] ?? 'connected';
+}
+
+export function isInTrouble(link) {
+  return link.isDown || link.streaming === 'rival';
+}
+
+function established(kind, id, title, link, streaming = link.streaming) {
+  return {...link, key: id, kind, name: title, streaming, address: `${link.ip}:${link.port}`};
+}
+
+function missing(kind, remotes = []) {
+  return remotes.filter(remote => !remote.connected).map((remote, i) => {
+    const address = remote.urls?.join(', ') ?? '';
+    return {key: `${kind} ${i}`, kind, name: remote.name ?? address, account: remote.local_account, address, isDown: true};
+  });
+}
+
+/** The established links, and the configured ones that are missing. Null if the node has no port for links, and dials none. */
+export async function findLinks() {
+  const {leaf, gateway, cluster} = await askPage('varz');
+  if (!leaf.port && !leaf.remotes && !gateway.port && !cluster.cluster_port) {
+    return null;
+  }
+  const [leafz, gatewayz, routez] = await Promise.all(['leafz', 'gatewayz', 'routez'].map(askPage));
+  const ofGateway = (kind, title, {connection, streaming}) => established(kind, connection.cid, title, connection, streaming);
+  return [
+    ...leafz.leafs.map(link => established(link.is_spoke ? 'hub' : 'leaf node', link.id, link.name, link)),
+    ...Object.entries(gatewayz.outbound_gateways).map(([title, link]) => ofGateway('outbound gateway', title, link)),
+    ...Object.entries(gatewayz.inbound_gateways).flatMap(([title, links]) => links.map(link => ofGateway('inbound gateway', title, link))),
+    // The other nodes of this cluster have no such field.
+    ...routez.routes.filter(link => 'subscriptions' in link).map(link => established('route', link.rid, link.remote_name, link)),
+    ...missing('hub', leaf.remotes),
+    ...missing('outbound gateway', gateway.gateways),
+    ...missing('route', cluster.remotes)
+  ];
+}

@@ -1,0 +1,50 @@
+package io.stanchion.node.server.link;
+
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells the nodes of this Raft group from all other servers. The cluster ID of streaming does not, because many installations have the
+ * same one. The time of the first log entry does: it is equal on all nodes, and survives restarts. Thread-safe.
+ */
+final class ClusterIdentity {
+    private static final int DIGITS = 16;
+
+    private final String configuredName;
+    private final String clusterId;
+    private final LongSupplier originNanos;
+
+    /** Kept here, because event loops ask for it, and a replica that copies a checkpoint has no origin meanwhile. */
+    private volatile String id = "";
+
+    /**
+     * @param configuredName empty if the configuration gives this cluster no name
+     * @param originNanos the time of the first log entry; 0 until this node has applied that entry
+     */
+    ClusterIdentity(String configuredName, String clusterId, LongSupplier originNanos) {
+        this.configuredName = configuredName;
+        this.clusterId = clusterId;
+        this.originNanos = originNanos;
+    }
+
+    /** Reads the identity from the replica, unless it is known already. Returns whether it is known now. May wait for apply. */
+    boolean tryLoad() {
+        long origin = id.isEmpty() ? originNanos.getAsLong() : 0;
+        if (origin != 0) {
+            UUID hash = UUID.nameUUIDFromBytes((clusterId + " " + origin).getBytes(StandardCharsets.UTF_8));
+            id = hash.toString().replace("-", "").substring(0, DIGITS);
+        }
+        return !id.isEmpty();
+    }
+
+    /** Differs between two Raft groups, even if both are members of one NATS cluster. Empty until it is loaded. */
+    String id() {
+        return id;
+    }
+
+    /** The name by which other servers know this cluster. A generated name is empty until the identity is loaded. */
+    String name() {
+        return configuredName.isEmpty() && !id.isEmpty() ? "stanchion-" + id : configuredName;
+    }
+}

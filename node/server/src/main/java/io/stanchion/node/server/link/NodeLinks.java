@@ -1,0 +1,156 @@
+package io.stanchion.node.server.link;
+
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.network.LinksConfig;
+import io.stanchion.gateway.link.network.ServerLinks;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.node.config.NodeConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leaf nodes, gateways and routes of a node. Their ports are reserved at the start, and open with the port for clients. Thread-safe:
+ * the threads that open, reload and stop the node take turns.
+ */
+public final class NodeLinks implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeLinks.class);
+
+    private final ClusterIdentity identity;
+    private final NodeFacts facts;
+    private final LinkContext context;
+    private final ServerLinks links;
+    private final Lock lock = new ReentrantLock();
+
+    /** Changed under the lock. */
+    private volatile LinksConfig config;
+
+    // Guarded by the lock.
+    private boolean isStopping;
+    private boolean isClosed;
+
+    /**
+     * @param originNanos the time of the first log entry; 0 until this node has applied that entry
+     * @throws IOException if a port is in use, or a certificate is unusable
+     */
+    public NodeLinks(NodeConfig node, NatsServer server, NodeFacts facts, LongSupplier originNanos) throws IOException {
+        this.config = node.links();
+        this.identity =
+                new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), originNanos);
+        this.facts = facts;
+        this.context = new LinkContext(server, facts, identity::name, identity::id);
+        this.links = new ServerLinks(context, config);
+        facts.set(Topic.SERVER_ID, List.of(server.serverId()));
+        facts.set(Topic.SERVER_NAME, List.of(server.serverName()));
+        var unused = facts.listen(Topic.SERVER_NAME, this::checkServerName);
+    }
+
+    /** A hub takes two spokes with one name for one server that has reconnected, and closes the older link. */
+    private void checkServerName() {
+        if (config.isOn() && facts.ofOthers(Topic.SERVER_NAME).contains(context.serverName())) {
+            log.error(
+                    "another node of this cluster also has the server_name {}, so other servers will close their links;"
+                            + " give each node a name of its own, or remove the setting",
+                    context.serverName());
+        }
+    }
+
+    /** Whether this node knows what it has to tell other servers about its cluster. */
+    public boolean canOpen() {
+        return !config.isOn() || identity.tryLoad();
+    }
+
+    /** Starts accepting and dialling, unless the node is stopping. Clients are served even if another process has taken a port. */
+    public void open() {
+        lock.lock();
+        try {
+            if (!isStopping) {
+                if (config.isOn()) {
+                    log.info("Cluster name is {}", identity.name());
+                }
+                links.open();
+            }
+        } catch (IOException e) {
+            log.error("no links at a port until this node is started again: {}", e.getMessage());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Applies settings with the same addresses and names, and reads all certificates again.
+     *
+     * @throws IOException if a certificate is unusable; then nothing changes
+     */
+    public void reconfigure(LinksConfig changed) throws IOException {
+        lock.lock();
+        try {
+            if (!isStopping && (config.isOn() || changed.isOn())) {
+                if (!config.isOn() && !identity.tryLoad()) {
+                    throw new IOException(
+                            "links cannot be added before this node has read its log; reload again later");
+                }
+                links.reconfigure(changed);
+                config = changed;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The PEM files of the settings in force. */
+    public List<String> tlsFiles() {
+        return config.tlsFiles();
+    }
+
+    /** @throws IOException if a certificate is unusable; then nothing changes */
+    public void reloadTls() throws IOException {
+        lock.lock();
+        try {
+            reconfigure(config);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public NetworkStatus status() {
+        return links.status();
+    }
+
+    public LinkContext context() {
+        return context;
+    }
+
+    /** Stops accepting links, and withdraws the addresses of this node. The links stay until {@link #close}. */
+    public void becomeLameDuck() {
+        lock.lock();
+        try {
+            isStopping = true;
+            links.becomeLameDuck();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Call it before the NATS server is closed, whose event loops the links use. A second call does nothing. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            isStopping = true;
+            if (!isClosed) {
+                isClosed = true;
+                links.close();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}
