@@ -1,8 +1,8 @@
 package io.stanchion.node.it;
 
 import static io.stanchion.node.it.LinkedCluster.freePorts;
-import static io.stanchion.node.it.LinkedCluster.listen;
-import static io.stanchion.node.it.LinkedCluster.urls;
+import static io.stanchion.testkit.LinkKind.listen;
+import static io.stanchion.testkit.LinkKind.urls;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

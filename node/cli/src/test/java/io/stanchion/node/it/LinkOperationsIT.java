@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Connection;
-import io.stanchion.node.it.LinkedCluster.Kind;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
@@ -48,7 +48,7 @@ class LinkOperationsIT {
     /** The stages share one link, because its start takes most of the time. */
     @ParameterizedTest
     @MethodSource("io.stanchion.node.it.LinkedCluster#all")
-    void shouldShowALinkKeepItThroughGarbageAndSilenceAndDropItWhenItsPeerFreezes(Kind kind, Version version)
+    void shouldShowALinkKeepItThroughGarbageAndSilenceAndDropItWhenItsPeerFreezes(LinkKind kind, Version version)
             throws Exception {
         int port = LoopbackPorts.free(1);
         int serverPort = LoopbackPorts.free(1);
@@ -69,7 +69,7 @@ class LinkOperationsIT {
             assertSameFields(node.page(page), linked, page);
 
             List<String> ports = node.page(page).findValuesAsText("port");
-            if (kind != Kind.SPOKE) {
+            if (kind != LinkKind.SPOKE) {
                 for (String garbage : GARBAGE) {
                     assertThat(answerTo(garbage, port)).contains("-ERR");
                 }
@@ -124,7 +124,7 @@ class LinkOperationsIT {
         String settings = """
                 leafnodes { remotes: [{ url: %s }] }
                 cluster { name: near, nats_routes: true, %s, authorization { user: u, password: secret }, routes: [%s] }
-                """.formatted(url, LinkedCluster.listen(LoopbackPorts.free(1)), url);
+                """.formatted(url, LinkKind.listen(LoopbackPorts.free(1)), url);
         try (TestCluster cluster = TestCluster.startWith(settings, 1)) {
             TestNode node = cluster.nodes().get(0);
             assertThat(node.page("/varz").findValuesAsText("connected")).containsExactly("false", "false");

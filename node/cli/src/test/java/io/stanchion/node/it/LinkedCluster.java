@@ -8,6 +8,7 @@ import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
@@ -18,57 +19,19 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
 /** A cluster that is linked to a real NATS server, and the clients of that server. Used by one test thread. */
 final class LinkedCluster implements AutoCloseable {
-    /** What the cluster is to the real server. */
-    enum Kind {
-        HUB("/leafz"),
-        SPOKE("/leafz"),
-        SUPER_CLUSTER("/gatewayz"),
-        ROUTE("/routez");
-
-        final String page;
-
-        Kind(String page) {
-            this.page = page;
-        }
-
-        String ofServer(int port, List<Integer> nodePorts) {
-            return switch (this) {
-                case HUB -> "leafnodes { remotes: [{ urls: %s }] }".formatted(urls(nodePorts));
-                case SPOKE -> "leafnodes { %s }".formatted(listen(port));
-                case SUPER_CLUSTER ->
-                    "gateway { name: far, %s, gateways: [{ name: near, urls: %s }] }"
-                            .formatted(listen(port), urls(nodePorts));
-                case ROUTE -> "cluster { name: near, %s }".formatted(listen(port));
-            };
-        }
-
-        String ofNode(int port, int serverPort) {
-            String server = urls(List.of(serverPort));
-            return switch (this) {
-                case HUB -> "leafnodes { %s }%n".formatted(listen(port));
-                case SPOKE -> "leafnodes { remotes: [{ urls: %s }] }%n".formatted(server);
-                case SUPER_CLUSTER ->
-                    "gateway { name: near, %s, gateways: [{ name: far, urls: %s }] }%n".formatted(listen(port), server);
-                case ROUTE ->
-                    "cluster { name: near, nats_routes: true, %s, routes: %s }%n".formatted(listen(port), server);
-            };
-        }
-    }
-
-    private final Kind kind;
+    private final LinkKind kind;
     private final ReferenceServer reference;
     private final TestCluster cluster;
     private final List<Connection> connections = new ArrayList<>();
     private final Queue<String> lost = new ConcurrentLinkedQueue<>();
 
-    private LinkedCluster(Kind kind, ReferenceServer reference, TestCluster cluster) {
+    private LinkedCluster(LinkKind kind, ReferenceServer reference, TestCluster cluster) {
         this.kind = kind;
         this.reference = reference;
         this.cluster = cluster;
@@ -76,16 +39,16 @@ final class LinkedCluster implements AutoCloseable {
 
     /** For a parameterized test: each kind with each version. */
     static Stream<Arguments> all() {
-        return Stream.of(Kind.values())
+        return Stream.of(LinkKind.values())
                 .flatMap(kind -> Stream.of(Version.values()).map(version -> Arguments.of(kind, version)));
     }
 
-    static LinkedCluster start(Kind kind, Version version, int size) throws IOException, InterruptedException {
+    static LinkedCluster start(LinkKind kind, Version version, int size) throws IOException, InterruptedException {
         return start(kind, version, size, List.of());
     }
 
     /** Returns when all links are up, and the streaming service answers the clients of the real server. */
-    static LinkedCluster start(Kind kind, Version version, int size, List<String> streamingSettings)
+    static LinkedCluster start(LinkKind kind, Version version, int size, List<String> streamingSettings)
             throws IOException, InterruptedException {
         int serverPort = LoopbackPorts.free(1);
         List<Integer> ports = freePorts(size);
@@ -100,7 +63,7 @@ final class LinkedCluster implements AutoCloseable {
 
     /** With the link settings of the caller, for the real server and for the node with each index. */
     static LinkedCluster start(
-            Kind kind,
+            LinkKind kind,
             Version version,
             String ofServer,
             IntFunction<String> ofNode,
@@ -132,18 +95,8 @@ final class LinkedCluster implements AutoCloseable {
                 .toList();
     }
 
-    static String listen(int port) {
-        return "listen: \"127.0.0.1:" + port + "\"";
-    }
-
-    static String urls(List<Integer> ports) {
-        return ports.stream()
-                .map(port -> "\"nats://127.0.0.1:" + port + "\"")
-                .collect(Collectors.joining(", ", "[", "]"));
-    }
-
     void awaitLinks() throws IOException, InterruptedException {
-        await().until(() -> kind == Kind.HUB
+        await().until(() -> kind == LinkKind.HUB
                 || cluster.nodes().stream()
                         .allMatch(node -> node.page(kind.page).findValue("rtt") != null));
         Connection probe = connect();
@@ -170,7 +123,7 @@ final class LinkedCluster implements AutoCloseable {
     }
 
     private boolean serves(TestNode node) {
-        return kind == Kind.SUPER_CLUSTER
+        return kind == LinkKind.SUPER_CLUSTER
                 ? !node.page(kind.page).path("inbound_gateways").isEmpty()
                 : node.page(kind.page).findValuesAsText("streaming").contains("served");
     }

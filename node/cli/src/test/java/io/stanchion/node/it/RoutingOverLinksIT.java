@@ -1,7 +1,7 @@
 package io.stanchion.node.it;
 
-import static io.stanchion.node.it.LinkedCluster.listen;
-import static io.stanchion.node.it.LinkedCluster.urls;
+import static io.stanchion.testkit.LinkKind.listen;
+import static io.stanchion.testkit.LinkKind.urls;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +14,7 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.impl.Headers;
-import io.stanchion.node.it.LinkedCluster.Kind;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
@@ -118,7 +118,7 @@ class RoutingOverLinksIT {
 
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldServeEachSubscriptionAndEachQueueOnceUntilItsInterestEnds(Kind kind, Version version) throws Exception {
+    void shouldServeEachSubscriptionAndEachQueueOnceUntilItsInterestEnds(LinkKind kind, Version version) throws Exception {
         try (LinkedCluster linked = LinkedCluster.start(kind, version, 3)) {
             List<Client> all = new ArrayList<>(connectToEach(linked.cluster(), ""));
             Client far = connect(linked.reference().port(), "");
@@ -161,10 +161,10 @@ class RoutingOverLinksIT {
     /** A leaf link joins only the importing account, and its other side has no imports. */
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldKeepAccountsApartAndApplyEachImportOnce(Kind kind, Version version) throws Exception {
+    void shouldKeepAccountsApartAndApplyEachImportOnce(LinkKind kind, Version version) throws Exception {
         int port = LoopbackPorts.free(1);
         List<Integer> ports = LinkedCluster.freePorts(3);
-        boolean isLeaf = kind == Kind.HUB || kind == Kind.SPOKE;
+        boolean isLeaf = kind == LinkKind.HUB || kind == LinkKind.SPOKE;
         try (ReferenceServer server =
                         ReferenceServer.start(version, "far", (isLeaf ? "" : ACCOUNTS) + ofServer(kind, port, ports));
                 TestCluster cluster = TestCluster.startWith(
@@ -193,7 +193,7 @@ class RoutingOverLinksIT {
         }
     }
 
-    private static String ofServer(Kind kind, int port, List<Integer> nodePorts) {
+    private static String ofServer(LinkKind kind, int port, List<Integer> nodePorts) {
         return switch (kind) {
             case HUB -> "leafnodes { remotes: [{ urls: %s }] }".formatted(withLogin(nodePorts, "shop"));
             case SPOKE -> "leafnodes { %s }".formatted(listen(port));
@@ -202,7 +202,7 @@ class RoutingOverLinksIT {
         };
     }
 
-    private static String ofNode(Kind kind, int port, int serverPort) {
+    private static String ofNode(LinkKind kind, int port, int serverPort) {
         List<Integer> server = List.of(serverPort);
         return switch (kind) {
             case HUB -> "leafnodes { %s }%n".formatted(listen(port));

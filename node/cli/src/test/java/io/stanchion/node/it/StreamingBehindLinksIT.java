@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
-import io.stanchion.node.it.LinkedCluster.Kind;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
 import java.time.Duration;
@@ -42,13 +42,13 @@ class StreamingBehindLinksIT {
     private static LinkedCluster linked;
 
     @Parameter(0)
-    Kind kind;
+    LinkKind kind;
 
     @Parameter(1)
     Version version;
 
     @BeforeParameterizedClassInvocation
-    static void start(Kind kind, Version version) throws Exception {
+    static void start(LinkKind kind, Version version) throws Exception {
         linked = LinkedCluster.start(kind, version, 3);
     }
 

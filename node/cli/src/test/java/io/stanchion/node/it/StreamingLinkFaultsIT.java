@@ -8,7 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
-import io.stanchion.node.it.LinkedCluster.Kind;
+import io.stanchion.testkit.LinkKind;
+import io.stanchion.testkit.ProxiedLinks;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
 import java.time.Duration;
@@ -34,7 +35,7 @@ class StreamingLinkFaultsIT {
 
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldLoseNothingAcknowledgedAndServeAgainInThreeSecondsAfterTheServingNodeIsKilled(Kind kind, Version version)
+    void shouldLoseNothingAcknowledgedAndServeAgainInThreeSecondsAfterTheServingNodeIsKilled(LinkKind kind, Version version)
             throws Exception {
         try (LinkedCluster linked = LinkedCluster.start(kind, version, 3)) {
             if (linked.cluster().awaitLeader() == linked.awaitServingNode()) {
@@ -46,8 +47,8 @@ class StreamingLinkFaultsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(Kind.class)
-    void shouldStoreNothingTwiceWhenAServingNodeDiesAsTheLeader(Kind kind) throws Exception {
+    @EnumSource(LinkKind.class)
+    void shouldStoreNothingTwiceWhenAServingNodeDiesAsTheLeader(LinkKind kind) throws Exception {
         try (LinkedCluster linked = LinkedCluster.start(kind, Version.LATEST, 3)) {
             linked.cluster().transfer(linked.awaitServingNode());
 
@@ -58,7 +59,7 @@ class StreamingLinkFaultsIT {
     /** The former serving node goes on reading while the new one begins. */
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldStoreNothingTwiceWhenTheServingNodeStopsAsPlanned(Kind kind, Version version) throws Exception {
+    void shouldStoreNothingTwiceWhenTheServingNodeStopsAsPlanned(LinkKind kind, Version version) throws Exception {
         try (LinkedCluster linked = LinkedCluster.start(kind, version, 3)) {
             publishThrough(linked, TestNode::stop);
         }
@@ -104,7 +105,7 @@ class StreamingLinkFaultsIT {
 
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldKeepTheSessionAndRedeliverAtOnceAfterTheLinkWasAwayForFiveSeconds(Kind kind, Version version)
+    void shouldKeepTheSessionAndRedeliverAtOnceAfterTheLinkWasAwayForFiveSeconds(LinkKind kind, Version version)
             throws Exception {
         try (ProxiedLinks links = new ProxiedLinks(kind);
                 LinkedCluster linked = start(kind, version, links);
@@ -130,7 +131,7 @@ class StreamingLinkFaultsIT {
         }
     }
 
-    private static boolean hasNoLinks(LinkedCluster linked, Kind kind) {
+    private static boolean hasNoLinks(LinkedCluster linked, LinkKind kind) {
         return linked.cluster().nodes().stream()
                 .allMatch(node -> node.page(kind.page).findValue("streaming") == null);
     }
@@ -138,7 +139,7 @@ class StreamingLinkFaultsIT {
     /** Each node knows the server by another URL, and still only one node stores its publishes. */
     @ParameterizedTest
     @EnumSource(names = {"SPOKE", "ROUTE"})
-    void shouldMoveLeadershipAndServiceAwayFromANodeThatHasLostItsLink(Kind kind) throws Exception {
+    void shouldMoveLeadershipAndServiceAwayFromANodeThatHasLostItsLink(LinkKind kind) throws Exception {
         try (ProxiedLinks links = new ProxiedLinks(kind);
                 LinkedCluster linked = start(kind, Version.LATEST, links)) {
             TestNode serving = linked.awaitServingNode();
@@ -151,7 +152,7 @@ class StreamingLinkFaultsIT {
         }
     }
 
-    private static LinkedCluster start(Kind kind, Version version, ProxiedLinks links) throws Exception {
+    private static LinkedCluster start(LinkKind kind, Version version, ProxiedLinks links) throws Exception {
         return LinkedCluster.start(kind, version, links.ofServer(), links::ofNode, ProxiedLinks.NODES, List.of());
     }
 

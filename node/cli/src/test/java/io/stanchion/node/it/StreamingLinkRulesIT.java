@@ -1,6 +1,6 @@
 package io.stanchion.node.it;
 
-import static io.stanchion.node.it.LinkedCluster.listen;
+import static io.stanchion.testkit.LinkKind.listen;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,10 +11,11 @@ import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
-import io.stanchion.node.it.LinkedCluster.Kind;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.stan.PubMsg;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ProxiedLinks;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
@@ -47,7 +48,7 @@ class StreamingLinkRulesIT {
                 leafnodes { %s }
                 """.formatted(listen(port));
         String server = "leafnodes { remotes: [{ url: \"nats://edge:pw@127.0.0.1:%d\" }] }".formatted(port);
-        try (LinkedCluster linked = LinkedCluster.start(Kind.HUB, version, server, index -> node, 1, List.of());
+        try (LinkedCluster linked = LinkedCluster.start(LinkKind.HUB, version, server, index -> node, 1, List.of());
                 RawStanClient near =
                         client(linked, linked.cluster().awaitLeader().clientPort());
                 RawStanClient far = client(linked, linked.reference().port())) {
@@ -86,7 +87,7 @@ class StreamingLinkRulesIT {
                 leafnodes { remotes: [{ url: "nats://127.0.0.1:%d", deny_imports: "local.>", deny_exports: "secret.>" }] }
                 """.formatted(port);
         String server = "leafnodes { %s }".formatted(listen(port));
-        try (LinkedCluster linked = LinkedCluster.start(Kind.SPOKE, version, server, index -> node, 1, List.of());
+        try (LinkedCluster linked = LinkedCluster.start(LinkKind.SPOKE, version, server, index -> node, 1, List.of());
                 RawStanClient far = client(linked, linked.reference().port())) {
             RawSession session = open(far, "alice");
 
@@ -99,7 +100,7 @@ class StreamingLinkRulesIT {
 
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldRefuseAPublishWhoseChannelDiffersFromItsSubject(Kind kind, Version version) throws Exception {
+    void shouldRefuseAPublishWhoseChannelDiffersFromItsSubject(LinkKind kind, Version version) throws Exception {
         try (LinkedCluster linked = LinkedCluster.start(kind, version, 1);
                 RawStanClient far = client(linked, linked.reference().port())) {
             open(far, "alice").publish("orders", "stored");
@@ -116,8 +117,8 @@ class StreamingLinkRulesIT {
 
     /** The rival is nats-streaming-server. It starts while the links are cut, because it would refuse to start next to us. */
     @ParameterizedTest
-    @EnumSource(Kind.class)
-    void shouldReportARivalAndStoreNothingInBoth(Kind kind) throws Exception {
+    @EnumSource(LinkKind.class)
+    void shouldReportARivalAndStoreNothingInBoth(LinkKind kind) throws Exception {
         try (ProxiedLinks links = new ProxiedLinks(kind);
                 TestCluster cluster = TestCluster.startWith(links::ofNode, ProxiedLinks.NODES, List.of());
                 StanClients near = new StanClients(cluster)) {
@@ -151,7 +152,7 @@ class StreamingLinkRulesIT {
         }
     }
 
-    private static boolean isAnnouncedTo(ReferenceServer server, Kind kind, TestCluster cluster)
+    private static boolean isAnnouncedTo(ReferenceServer server, LinkKind kind, TestCluster cluster)
             throws IOException, InterruptedException {
         String page = server.page(kind.page + "?subs=1&accs=1");
         return page.contains("_STAN.sub." + cluster.clusterId()) || !page.contains("rtt");
@@ -170,7 +171,7 @@ class StreamingLinkRulesIT {
                 """.formatted(port);
         String server = "leafnodes { %s }".formatted(listen(port));
         try (LinkedCluster linked =
-                LinkedCluster.start(Kind.SPOKE, version, server, index -> node, 3, List.of("account: EDGE"))) {
+                LinkedCluster.start(LinkKind.SPOKE, version, server, index -> node, 3, List.of("account: EDGE"))) {
             Queue<String> requests = new ConcurrentLinkedQueue<>();
             Connection shop = linked.connect(
                     "nats://shop:pw@127.0.0.1:" + linked.cluster().awaitLeader().clientPort());
@@ -192,8 +193,8 @@ class StreamingLinkRulesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(Kind.class)
-    void shouldStoreAndDeliverLargeMessagesInOrderWithSmallOnes(Kind kind) throws Exception {
+    @EnumSource(LinkKind.class)
+    void shouldStoreAndDeliverLargeMessagesInOrderWithSmallOnes(LinkKind kind) throws Exception {
         String limit = "max_payload: 4MB\n";
         try (ProxiedLinks links = new ProxiedLinks(kind);
                 LinkedCluster linked = LinkedCluster.start(

@@ -1,7 +1,7 @@
 package io.stanchion.node.it;
 
-import static io.stanchion.node.it.LinkedCluster.listen;
-import static io.stanchion.node.it.LinkedCluster.urls;
+import static io.stanchion.testkit.LinkKind.listen;
+import static io.stanchion.testkit.LinkKind.urls;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
