@@ -4,6 +4,7 @@ import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.Publishes.Publish;
 import io.stanchion.chaos.checker.input.StoredMessage;
+import io.stanchion.chaos.checker.input.TrimmedMessages;
 import io.stanchion.chaos.workload.MessageStamp;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +15,7 @@ import java.util.Set;
 
 /**
  * Every acknowledged publish is on the disk of every node. In a trimmed channel, a message may be missing if it may
- * have been stored before the oldest remaining message.
+ * have been stored before the oldest remaining message, unless subscribers have seen all trimmed messages.
  */
 public final class LostMessages implements Checker {
     @Override
@@ -34,11 +35,16 @@ public final class LostMessages implements Checker {
                             present.add(message.stamp());
                         }
                     }));
+            TrimmedMessages trimmed = new TrimmedMessages(input.history(), store);
+            store.channels().keySet().stream()
+                    .filter(trimmed::areAllKnown)
+                    .forEach(channel -> present.addAll(trimmed.of(channel).values()));
             Map<String, Long> oldest = new HashMap<>();
             input.publishes()
                     .acknowledged()
-                    .filter(publish ->
-                            !present.contains(publish.stamp()) && !mayBeTrimmed(publish, store, input, oldest))
+                    .filter(publish -> !present.contains(publish.stamp()))
+                    .filter(publish -> trimmed.areAllKnown(publish.stamp().channel())
+                            || !mayBeTrimmed(publish, store, input, oldest))
                     .forEach(
                             publish -> findings.add(new Finding(name(), describe(publish, store), publish.evidence())));
         }

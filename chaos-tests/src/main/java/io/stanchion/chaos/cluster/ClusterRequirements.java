@@ -1,8 +1,10 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.testkit.LinkKind;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +27,12 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
      */
     private static final Map<Part, Optional<String>> OBSTACLES = new ConcurrentHashMap<>();
 
+    private static final Map<Part, LinkKind> LINK_KINDS = Map.of(
+            Part.HUB, LinkKind.HUB,
+            Part.SPOKE, LinkKind.SPOKE,
+            Part.SUPER_CLUSTER, LinkKind.SUPER_CLUSTER,
+            Part.ROUTE, LinkKind.ROUTE);
+
     /** A layer between a node and the machine, in which faults are injected. */
     public enum Part {
         /** Each node has its own network namespace, and links that can be cut. */
@@ -41,6 +49,8 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         HUB,
         /** The clients connect to a real nats-server, of which each node is a leaf node. */
         SPOKE,
+        /** The clients connect to a real nats-server, which is another cluster of a super-cluster. */
+        SUPER_CLUSTER,
         /** The clients connect to a real nats-server, to which each node has a route. */
         ROUTE;
 
@@ -51,7 +61,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
                 case DISKS -> NodeDisks.skipReason();
                 case SHARED_STORE -> Optional.empty();
                 case LIBC -> LibcInterposer.skipReason();
-                case HUB, SPOKE, ROUTE -> LinkedServer.skipReason();
+                case HUB, SPOKE, SUPER_CLUSTER, ROUTE -> LinkedServer.skipReason();
             };
         }
     }
@@ -82,10 +92,8 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         return has(Part.NETWORKS) || has(Part.LOSSY_LINKS);
     }
 
-    Optional<LinkedServer.Role> linkRole() {
-        return Stream.of(LinkedServer.Role.values())
-                .filter(role -> has(role.part))
-                .findFirst();
+    Optional<LinkKind> linkKind() {
+        return parts.stream().map(LINK_KINDS::get).filter(Objects::nonNull).findFirst();
     }
 
     boolean has(Part part) {

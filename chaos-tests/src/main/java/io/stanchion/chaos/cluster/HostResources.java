@@ -48,9 +48,7 @@ final class HostResources implements AutoCloseable {
         if (needs.has(ClusterRequirements.Part.LIBC)) {
             libc = LibcInterposer.create(plan);
         }
-        linked = needs.linkRole()
-                .map(role -> LinkedServer.start(role, plan.nodes()))
-                .orElse(null);
+        linked = needs.linkKind().map(LinkedServer::start).orElse(null);
     }
 
     ClusterPlan plan() {
@@ -58,7 +56,7 @@ final class HostResources implements AutoCloseable {
     }
 
     String configurationOf(NodePlan node) {
-        return (linked == null ? "" : linked.configurationOf(node)) + plan.configurationOf(node);
+        return (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node))) + plan.configurationOf(node);
     }
 
     ProcessEnvironment environmentOf(NodePlan node) {

@@ -1,133 +1,124 @@
 package io.stanchion.chaos.cluster;
 
-import io.stanchion.chaos.cluster.ClusterRequirements.Part;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.testkit.ExternalProgram;
-import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.LinkKind;
+import io.stanchion.testkit.ProxiedLinks;
 import io.stanchion.testkit.ReferenceServer;
-import io.stanchion.testkit.TcpProxy;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A real nats-server that is linked to a cluster, and to which the clients connect. The link of each node passes through a proxy of its own,
- * so that it can be cut. Used by one thread, except for {@link #close}, which a shutdown hook may call.
+ * A real nats-server that is linked to a cluster, and to which the clients connect. The links pass through proxies, so that they can be cut.
+ * Used by one thread, except for {@link #close}, which a shutdown hook may call.
  */
 public final class LinkedServer implements AutoCloseable {
     /** How long links may take to come back once all nodes are ready. */
     public static final Duration RECOVERY_LIMIT = Duration.ofSeconds(20);
 
-    /** Both sides drop a silent link after about four seconds, which is shorter than a fault lasts. */
-    private static final String PINGS = "ping_interval: \"1s\", ping_max: 3";
+    /** Both sides drop a silent link after four or five seconds. */
+    private static final String LINK_PINGS = "ping_interval: \"1s\", ping_max: 3";
 
-    private final Role role;
-    private final int serverPort = LoopbackPorts.free(1);
-    private final Map<String, Integer> nodePorts = new LinkedHashMap<>();
-    private final Map<String, TcpProxy> proxies = new LinkedHashMap<>();
-    private volatile @Nullable ReferenceServer server;
+    /** For clients that have a read timeout. */
+    private static final String CLIENT_PINGS = "ping_interval: \"5s\"\n";
 
-    /** What the cluster is to the real server. */
-    enum Role {
-        HUB(Part.HUB),
-        SPOKE(Part.SPOKE),
-        ROUTE(Part.ROUTE);
+    private final LinkKind kind;
+    private final ProxiedLinks links;
+    private final ReferenceServer server;
 
-        final Part part;
-
-        Role(Part part) {
-            this.part = part;
-        }
+    private enum LinkState {
+        NONE,
+        STANDBY,
+        SERVED
     }
 
-    private LinkedServer(Role role) {
-        this.role = role;
+    private LinkedServer(LinkKind kind, ProxiedLinks links, ReferenceServer server) {
+        this.kind = kind;
+        this.links = links;
+        this.server = server;
     }
 
     static Optional<String> skipReason() {
         return ExternalProgram.NATS_SERVER.isInstalled() ? Optional.empty() : Optional.of("nats-server is not in PATH");
     }
 
-    static LinkedServer start(Role role, List<NodePlan> nodes) {
-        LinkedServer linked = new LinkedServer(role);
+    static LinkedServer start(LinkKind kind) {
         try {
-            for (NodePlan node : nodes) {
-                int port = LoopbackPorts.free(1);
-                linked.nodePorts.put(node.id(), port);
-                linked.proxies.put(node.id(), TcpProxy.to(role == Role.HUB ? port : linked.serverPort));
+            ProxiedLinks links = new ProxiedLinks(kind, LINK_PINGS);
+            String name = Leftovers.directoryPrefix() + "nats";
+            try {
+                return new LinkedServer(
+                        kind,
+                        links,
+                        ReferenceServer.start(ReferenceServer.Version.LATEST, name, CLIENT_PINGS + links.ofServer()));
+            } catch (IOException | InterruptedException e) {
+                links.close();
+                throw e;
             }
-            linked.server = ReferenceServer.start(
-                    ReferenceServer.Version.LATEST, Leftovers.directoryPrefix() + "nats", linked.serverConfiguration());
-            return linked;
-        } catch (IOException | InterruptedException e) {
-            linked.close();
-            if (e instanceof InterruptedException) {
-                Thread.currentThread().interrupt();
-            }
+        } catch (IOException e) {
             throw new ClusterException("cannot start nats-server: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException("interrupted while nats-server started", e);
         }
     }
 
-    /** No side advertises its address, because the other side would then bypass the proxies. Clients with a read timeout need the pings. */
-    private String serverConfiguration() {
-        String listen = "listen: \"127.0.0.1:" + serverPort + "\", no_advertise: true, " + PINGS;
-        String urls = proxies.keySet().stream().map(this::urlOf).collect(Collectors.joining(", "));
-        return "ping_interval: \"5s\"\n"
-                + switch (role) {
-                    case HUB -> "leafnodes { remotes: [{ urls: [" + urls + "] }], " + PINGS + " }";
-                    case SPOKE -> "leafnodes { " + listen + " }";
-                    case ROUTE -> "cluster { name: chaos, " + listen + " }";
-                };
-    }
-
-    /** The lines of a node's configuration for its link. */
-    String configurationOf(NodePlan node) {
-        String listen = "listen: \"127.0.0.1:" + nodePorts.get(node.id()) + "\", no_advertise: true, " + PINGS;
-        return switch (role) {
-            case HUB -> "leafnodes { " + listen + " }\n";
-            case SPOKE -> "leafnodes { remotes: [{ url: " + urlOf(node.id()) + " }], " + PINGS + " }\n";
-            case ROUTE ->
-                "cluster { name: chaos, nats_routes: true, routes: [" + urlOf(node.id()) + "], " + listen + " }\n";
-        };
-    }
-
-    private String urlOf(String nodeId) {
-        return "\"nats://127.0.0.1:" + proxyOf(nodeId).port() + "\"";
-    }
-
     public ReferenceServer server() {
-        return Objects.requireNonNull(server);
+        return server;
     }
 
-    public TcpProxy proxyOf(String nodeId) {
-        return Objects.requireNonNull(proxies.get(nodeId));
+    /** Indexed like the nodes of the cluster. */
+    public ProxiedLinks links() {
+        return links;
     }
 
-    /** The number of nodes that have a link while there is no fault. */
-    int linkCount() {
-        return role == Role.HUB ? 1 : proxies.size();
+    /** Whether the real server chooses the node that serves its clients, by dialling it. Otherwise the cluster chooses. */
+    public boolean dialsOneNode() {
+        return kind == LinkKind.HUB || kind == LinkKind.SUPER_CLUSTER;
     }
 
-    /** The monitoring page of a node that lists its link. */
-    String page() {
-        return role == Role.ROUTE ? "/routez" : "/leafz";
+    /** See {@link ProcessCluster#awaitServingNode}. */
+    NodeProcess awaitServingNode(List<NodeProcess> nodes) {
+        List<LinkState> states = new ArrayList<>();
+        int unlinked = kind == LinkKind.HUB ? nodes.size() - 1 : 0;
+        boolean isServed = Await.tryUntil(RECOVERY_LIMIT, () -> {
+            states.clear();
+            nodes.forEach(node -> states.add(stateOf(node)));
+            return Collections.frequency(states, LinkState.NONE) == unlinked
+                    && Collections.frequency(states, LinkState.SERVED) == 1;
+        });
+        if (!isServed) {
+            throw new NodeException("expected all links, and one node that serves them, but the nodes have " + states);
+        }
+        return nodes.get(states.indexOf(LinkState.SERVED));
+    }
+
+    private LinkState stateOf(NodeProcess node) {
+        JsonNode page = node.monitor().tryPage(kind.page);
+        if (page == null) {
+            return LinkState.NONE;
+        }
+        if (kind == LinkKind.SUPER_CLUSTER) {
+            return stateOf(!page.path("outbound_gateways").isEmpty(), page.path("inbound_gateways"));
+        }
+        return stateOf(page.findValue("streaming") != null, page);
+    }
+
+    private static LinkState stateOf(boolean isLinked, JsonNode inbound) {
+        if (!isLinked) {
+            return LinkState.NONE;
+        }
+        return inbound.findValuesAsText("streaming").contains("served") ? LinkState.SERVED : LinkState.STANDBY;
     }
 
     @Override
     public void close() {
-        try {
-            ReferenceServer started = server;
-            if (started != null) {
-                started.close();
-            }
-            for (TcpProxy proxy : proxies.values()) {
-                proxy.close();
-            }
+        try (links) {
+            server.close();
         } catch (IOException e) {
             throw new ClusterException("cannot clean up after nats-server: " + e.getMessage(), e);
         }

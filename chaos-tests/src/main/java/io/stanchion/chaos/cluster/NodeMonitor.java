@@ -8,7 +8,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Queries one node through its monitoring port. No response means that the node is down or paused. */
@@ -83,18 +82,13 @@ public final class NodeMonitor {
         return replicas == null ? 0 : replicas.path("equal_index").asLong();
     }
 
-    /** For each link on this page, whether the node serves the streaming clients behind it. Empty when there is no answer. */
-    List<String> linkStates(String page) {
-        JsonNode links = tryPage(page);
-        return links == null ? List.of() : links.findValuesAsText("streaming");
-    }
-
     /** The streaming server page, or null when there is no answer. */
     public @Nullable JsonNode tryServer() {
         return tryPage("/streaming/serverz");
     }
 
-    private @Nullable JsonNode tryPage(String path) {
+    @Nullable
+    JsonNode tryPage(String path) {
         HttpResponse<String> answer = tryGet(path);
         if (answer == null || answer.statusCode() != 200) {
             return null;

@@ -8,10 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,8 +27,6 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Generous, because a start is slow on a machine that is busy with a build. */
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
-
-    private static final String SERVED = "served";
 
     private final List<NodeProcess> nodes;
     private final HostResources parts;
@@ -128,20 +123,7 @@ public final class ProcessCluster implements AutoCloseable {
      * @throws NodeException if a link stays down, or if not exactly one node serves
      */
     public NodeProcess awaitServingNode() {
-        Map<NodeProcess, String> states = new HashMap<>();
-        boolean isServed = Await.tryUntil(LinkedServer.RECOVERY_LIMIT, () -> {
-            states.clear();
-            nodes.forEach(node -> node.monitor().linkStates(linked().page()).forEach(state -> states.put(node, state)));
-            return states.size() == linked().linkCount() && Collections.frequency(states.values(), SERVED) == 1;
-        });
-        if (!isServed) {
-            throw new NodeException(
-                    "expected " + linked().linkCount() + " links, one of them served, but found " + states.values());
-        }
-        return nodes.stream()
-                .filter(node -> SERVED.equals(states.get(node)))
-                .findFirst()
-                .orElseThrow();
+        return linked().awaitServingNode(nodes);
     }
 
     /** Whether the nodes are a fault-tolerance group on one data directory. */

@@ -17,6 +17,7 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.LinkFault;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.workload.ClientPlan;
@@ -254,9 +255,9 @@ final class Round {
     }
 
     /** The full collection pauses each node. For clients behind a link that is an outage, if it lasts long enough. */
-    private static void weighHeaps(ProcessCluster cluster, HistoryWriter history) {
+    private static void weighHeaps(ProcessCluster cluster, HistoryWriter history) throws IOException, InterruptedException {
         if (cluster.isLinked()) {
-            note(history, "full garbage collections");
+            note(history, FaultLog.OUTAGE + "full garbage collections");
         }
         for (NodeProcess node : cluster.nodes()) {
             NodeSample.heapBytes(node)
@@ -266,7 +267,7 @@ final class Round {
         }
         if (cluster.isLinked()) {
             var unused = cluster.awaitServingNode();
-            note(history, FaultLog.LINKS_SERVED);
+            LinkFault.endOutage(cluster, what -> note(history, what));
         }
     }
 

@@ -116,6 +116,9 @@ public record ClientPlan(
                 ACK_WAIT_SECONDS,
                 random.nextInt(3)));
         plans.add(batchWorker());
+        if (isBehindLink && number == 1) {
+            plans.add(witness());
+        }
         if (number == 0) {
             plans.add(new SubscriberPlan(
                     name() + "-picky",
@@ -141,6 +144,13 @@ public record ClientPlan(
                 number == 0 ? 2 : 1,
                 2 * ACK_WAIT_SECONDS,
                 0);
+    }
+
+    /** Rounds with links are long, and trim most messages of the last channel. The checkers know them from these deliveries. */
+    private SubscriberPlan witness() {
+        String channel = CHANNELS.get(CHANNELS.size() - 1);
+        return new SubscriberPlan(
+                name() + "-witness", channel, "", "", SubscriberPlan.Start.ALL, 1024, ACK_WAIT_SECONDS, 0);
     }
 
     private int durableWindow(Random random) {

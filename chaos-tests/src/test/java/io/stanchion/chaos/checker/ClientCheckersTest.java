@@ -234,23 +234,57 @@ class ClientCheckersTest {
     @Test
     void shouldForgiveATimeoutBehindALinkOnlyIfTheRequestWasSentDuringAnOutage() {
         List<Event> events = checkerInputFixture.events;
-        events.add(
-                CheckerInputFixture.event(12, Phase.INFO, Action.FAULT, 0, "").withNote("cut the link of a"));
-        events.add(CheckerInputFixture.publish(13, Phase.INVOKE, 11));
-        events.add(
-                CheckerInputFixture.event(14, Phase.INFO, Action.FAULT, 0, "").withNote(FaultLog.LINKS_SERVED));
-        events.add(
-                CheckerInputFixture.event(15, Phase.INFO, Action.FAULT, 0, "").withNote(FaultLog.HEALED));
-        events.add(CheckerInputFixture.publish(17, Phase.INFO, 11).withNote("timeout"));
+        addFault(12, FaultLog.OUTAGE + "cut the link of a");
+        addTimeout(13, 11);
+        addFault(14, FaultLog.LINKS_SERVED);
+        addFault(15, FaultLog.HEALED);
         assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(1);
 
         checkerInputFixture.guarantee = Guarantee.BEHIND_LINK;
         assertThat(checkerInputFixture.checkedBy(new ClientErrors())).isEmpty();
 
         events.add(CheckerInputFixture.event(13.5, Phase.INFO, Action.SESSION_LOST, 0, "client"));
-        events.add(CheckerInputFixture.publish(16, Phase.INVOKE, 12));
-        events.add(CheckerInputFixture.publish(21, Phase.INFO, 12).withNote("timeout"));
+        addTimeout(16, 12);
         assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(2);
+    }
+
+    @Test
+    void shouldForgiveNoTimeoutBehindALinkForAnElectionOrForTheReturnOfANode() {
+        checkerInputFixture.guarantee = Guarantee.BEHIND_LINK;
+        addFault(11, FaultLog.OUTAGE + "SIGSTOP a");
+        addFault(12, FaultLog.LINKS_SERVED);
+        addFault(13, "SIGCONT a");
+        addTimeout(13.5, 11);
+        addFault(14, FaultLog.LINKS_SERVED);
+        addFault(15, "SIGSTOP b");
+        addTimeout(15.5, 12);
+        addFault(16, FaultLog.LINKS_SERVED);
+
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(2);
+    }
+
+    @Test
+    void shouldForgiveARequestBeforeAnOutageOnlyIfNoLaterOneWasAnswered() {
+        checkerInputFixture.guarantee = Guarantee.BEHIND_LINK;
+        addTimeout(11, 11);
+        addFault(15, FaultLog.OUTAGE + "SIGKILL a");
+        addFault(16, FaultLog.LINKS_SERVED);
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).isEmpty();
+
+        checkerInputFixture.events.add(CheckerInputFixture.publish(13, Phase.INVOKE, 12));
+        checkerInputFixture.events.add(CheckerInputFixture.publish(14, Phase.OK, 12));
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(1);
+    }
+
+    private void addFault(double seconds, String note) {
+        checkerInputFixture.events.add(
+                CheckerInputFixture.event(seconds, Phase.INFO, Action.FAULT, 0, "").withNote(note));
+    }
+
+    private void addTimeout(double sentSeconds, long counter) {
+        checkerInputFixture.events.add(CheckerInputFixture.publish(sentSeconds, Phase.INVOKE, counter));
+        checkerInputFixture.events.add(
+                CheckerInputFixture.publish(sentSeconds + 15, Phase.INFO, counter).withNote("timeout"));
     }
 
     @Test

@@ -137,6 +137,25 @@ class StoreCheckersTest {
                 .satisfies(finding -> assertThat(finding.what()).contains("as 4 and 11"));
     }
 
+    @Test
+    void shouldFindALostAndARepeatedMessageAmongTrimmedOnesByTheirDeliveries() {
+        checkerInputFixture.limits = new Limits(5, Map.of(), Map.of());
+        checkerInputFixture.stores.values().forEach(messages -> messages.subList(0, 5).clear());
+        assertThat(checkerInputFixture.checkedBy(new LostMessages())).isEmpty();
+        assertThat(checkerInputFixture.checkedBy(new DuplicateMessages())).isEmpty();
+
+        checkerInputFixture.forget(Action.DELIVER, Phase.INFO, 3);
+        assertThat(checkerInputFixture.checkedBy(new LostMessages())).isEmpty();
+
+        checkerInputFixture.events.add(CheckerInputFixture.delivery(3.2, "reader#1", 3, 2, false));
+        assertThat(checkerInputFixture.checkedBy(new LostMessages()))
+                .hasSize(3)
+                .allMatch(finding -> finding.what().contains("lost message 1/3"));
+        assertThat(checkerInputFixture.checkedBy(new DuplicateMessages()))
+                .hasSize(3)
+                .allMatch(finding -> finding.what().contains("as 2 and 3"));
+    }
+
     /** Its plan refuses every 25th message. */
     @Test
     void shouldFindALostARepeatedAndAnInventedDeadLetter() {

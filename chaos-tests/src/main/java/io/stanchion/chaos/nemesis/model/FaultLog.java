@@ -6,6 +6,9 @@ public interface FaultLog {
     /** The note in the history when a fault is healed. */
     String HEALED = "all nodes are ready";
 
+    /** The prefix of a note that begins an outage for the clients behind a link. */
+    String OUTAGE = "outage: ";
+
     /** The note that ends an outage for the clients behind a link. */
     String LINKS_SERVED = "the links are served again";
 
