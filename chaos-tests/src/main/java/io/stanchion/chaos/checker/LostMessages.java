@@ -36,14 +36,11 @@ public final class LostMessages implements Checker {
                         }
                     }));
             TrimmedMessages trimmed = new TrimmedMessages(input.history(), store);
-            store.channels().keySet().stream()
-                    .filter(trimmed::areAllKnown)
-                    .forEach(channel -> present.addAll(trimmed.of(channel).values()));
             Map<String, Long> oldest = new HashMap<>();
             input.publishes()
                     .acknowledged()
                     .filter(publish -> !present.contains(publish.stamp()))
-                    .filter(publish -> trimmed.areAllKnown(publish.stamp().channel())
+                    .filter(publish -> !trimmed.mayContain(publish.stamp())
                             || !mayBeTrimmed(publish, store, input, oldest))
                     .forEach(
                             publish -> findings.add(new Finding(name(), describe(publish, store), publish.evidence())));

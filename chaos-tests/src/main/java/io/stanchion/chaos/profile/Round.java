@@ -255,7 +255,8 @@ final class Round {
     }
 
     /** The full collection pauses each node. For clients behind a link that is an outage, if it lasts long enough. */
-    private static void weighHeaps(ProcessCluster cluster, HistoryWriter history) throws IOException, InterruptedException {
+    private static void weighHeaps(ProcessCluster cluster, HistoryWriter history)
+            throws IOException, InterruptedException {
         if (cluster.isLinked()) {
             note(history, FaultLog.OUTAGE + "full garbage collections");
         }

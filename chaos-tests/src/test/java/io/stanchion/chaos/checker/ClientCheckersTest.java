@@ -277,14 +277,14 @@ class ClientCheckersTest {
     }
 
     private void addFault(double seconds, String note) {
-        checkerInputFixture.events.add(
-                CheckerInputFixture.event(seconds, Phase.INFO, Action.FAULT, 0, "").withNote(note));
+        checkerInputFixture.events.add(CheckerInputFixture.event(seconds, Phase.INFO, Action.FAULT, 0, "")
+                .withNote(note));
     }
 
     private void addTimeout(double sentSeconds, long counter) {
         checkerInputFixture.events.add(CheckerInputFixture.publish(sentSeconds, Phase.INVOKE, counter));
-        checkerInputFixture.events.add(
-                CheckerInputFixture.publish(sentSeconds + 15, Phase.INFO, counter).withNote("timeout"));
+        checkerInputFixture.events.add(CheckerInputFixture.publish(sentSeconds + 15, Phase.INFO, counter)
+                .withNote("timeout"));
     }
 
     @Test

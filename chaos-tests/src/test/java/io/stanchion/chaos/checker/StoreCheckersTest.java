@@ -140,7 +140,10 @@ class StoreCheckersTest {
     @Test
     void shouldFindALostAndARepeatedMessageAmongTrimmedOnesByTheirDeliveries() {
         checkerInputFixture.limits = new Limits(5, Map.of(), Map.of());
-        checkerInputFixture.stores.values().forEach(messages -> messages.subList(0, 5).clear());
+        checkerInputFixture
+                .stores
+                .values()
+                .forEach(messages -> messages.subList(0, 5).clear());
         assertThat(checkerInputFixture.checkedBy(new LostMessages())).isEmpty();
         assertThat(checkerInputFixture.checkedBy(new DuplicateMessages())).isEmpty();
 

@@ -5,13 +5,16 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.workload.MessageStamp;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** What deliveries tell about the messages that a node has trimmed. Without them, the early faults of a long round would leave no evidence. */
 public final class TrimmedMessages {
     private final Map<String, NavigableMap<Long, MessageStamp>> byChannel = new HashMap<>();
+    private final Set<MessageStamp> delivered = new HashSet<>();
     private final NodeStore store;
 
     public TrimmedMessages(History history, NodeStore store) {
@@ -19,8 +22,13 @@ public final class TrimmedMessages {
         history.select(event -> event.action() == Action.DELIVER
                         && event.counter() != Event.NONE
                         && event.sequence() < store.channel(event.channel()).first())
-                .forEach(event -> of(event.channel())
-                        .put(event.sequence(), new MessageStamp(event.writer(), event.counter(), event.channel())));
+                .forEach(this::add);
+    }
+
+    private void add(Event delivery) {
+        MessageStamp stamp = new MessageStamp(delivery.writer(), delivery.counter(), delivery.channel());
+        of(delivery.channel()).put(delivery.sequence(), stamp);
+        delivered.add(stamp);
     }
 
     /** Those that were delivered, by sequence. */
@@ -28,8 +36,9 @@ public final class TrimmedMessages {
         return byChannel.computeIfAbsent(channel, name -> new TreeMap<>());
     }
 
-    /** Whether each trimmed message of the channel was delivered. */
-    public boolean areAllKnown(String channel) {
-        return of(channel).size() >= store.channel(channel).first() - 1;
+    /** False if each trimmed message of the channel was delivered, and this message is not among them. */
+    public boolean mayContain(MessageStamp stamp) {
+        return delivered.contains(stamp)
+                || of(stamp.channel()).size() < store.channel(stamp.channel()).first() - 1;
     }
 }
