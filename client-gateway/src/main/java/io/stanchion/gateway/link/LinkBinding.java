@@ -1,5 +1,7 @@
 package io.stanchion.gateway.link;
 
+import java.util.function.Consumer;
+
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
@@ -31,6 +33,7 @@ public final class LinkBinding {
     private final @Nullable Subject nameOnWire;
 
     private volatile Sender sender;
+    private volatile Consumer<Message> beforeSend = message -> {};
     private volatile boolean namesSpokeClusters;
     private volatile boolean isClosed;
 
@@ -56,6 +59,7 @@ public final class LinkBinding {
 
         @Override
         public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
+            beforeSend.accept(message);
             link.sendMessage(onWire(spokeCluster), nameOnWire, message, queueGroups);
         }
 
@@ -81,6 +85,11 @@ public final class LinkBinding {
     /** Sets the sender of the messages that come from the link. */
     public void setSender(Sender changed) {
         sender = changed;
+    }
+
+    /** Sets a listener that any thread calls for each message that goes to the link. An accepted message may still go elsewhere. */
+    public void beforeEachSend(Consumer<Message> listener) {
+        beforeSend = listener;
     }
 
     /** Tells the other server all present and future interest that passes the filter. At most once. */

@@ -54,9 +54,9 @@ final class LinkLogin {
         }
     }
 
-    /** A slow password check of this node is not the fault of the other server. */
+    /** Input is paused while this node checks a password or a JWT. A slow check is not the fault of the other server. */
     private void onTimeout() {
-        if (passwordCheck != null) {
+        if (link.input().isPaused()) {
             start();
             return;
         }

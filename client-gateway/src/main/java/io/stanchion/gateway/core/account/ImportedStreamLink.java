@@ -1,5 +1,8 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.forwarding.LoopMarker;
+import io.stanchion.gateway.core.memory.ShrinkingMap;
+
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.Hop;
@@ -22,7 +25,7 @@ final class ImportedStreamLink implements LinkPeer {
     private final RouterLink inExporter;
 
     /** Several patterns of the link can cover the same part of the import. */
-    private final Map<RouterLink.Key, Long> weights = new HashMap<>();
+    private final Map<RouterLink.Key, Long> weights = new ShrinkingMap<>();
 
     ImportedStreamLink(ImportedStream stream, Hop kind, LinkPeer peer) {
         this.stream = stream;
@@ -32,14 +35,16 @@ final class ImportedStreamLink implements LinkPeer {
 
     /** @param change the difference to the previous weight of this pattern of the importing account */
     void onInterestChanged(Subject pattern, @Nullable Subject queueGroup, int change) {
-        Subject exported = change == 0 ? null : stream.exportedPattern(pattern);
+        Subject exported = change == 0 || LoopMarker.isMarker(pattern) ? null : stream.exportedPattern(pattern);
         if (exported == null) {
             return;
         }
         RouterLink.Key key = new RouterLink.Key(exported, queueGroup, "");
-        long weight = weights.merge(key, (long) change, Long::sum);
+        long weight = weights.getOrDefault(key, 0L) + change;
         if (weight == 0) {
             weights.remove(key);
+        } else {
+            weights.put(key, weight);
         }
         inExporter.onInterest(exported, queueGroup, "", weight);
     }

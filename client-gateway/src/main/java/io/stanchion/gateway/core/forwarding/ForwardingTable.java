@@ -25,7 +25,7 @@ public final class ForwardingTable {
 
     private ForwardingTable() {}
 
-    private static Set<Hop> row(Hop from) {
+    static Set<Hop> row(Hop from) {
         return switch (from) {
             case LOCAL, LEAF -> EVERYWHERE;
             case SUPER_CLUSTER -> CLUSTER_AND_LEAVES;

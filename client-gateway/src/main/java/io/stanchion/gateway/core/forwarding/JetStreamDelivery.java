@@ -1,5 +1,7 @@
 package io.stanchion.gateway.core.forwarding;
 
+import java.util.List;
+
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 
@@ -22,16 +24,43 @@ public final class JetStreamDelivery {
     }
 
     private static Message withoutSuffix(Message message, Subject reply) {
-        byte[] bytes = reply.array();
+        int at = separator(reply);
+        return at < 0 ? message : message.withSubjects(after(reply, at), Subject.copyOf(reply.array(), 0, at));
+    }
+
+    /**
+     * The subjects that clients may see in place of the message's own subject, because of this reply. There may be two, because
+     * nats-server 2.9 takes what follows the last {@code @}.
+     */
+    public static List<Subject> shownSubjects(Subject reply) {
+        if (!reply.startsWith(ACK)) {
+            return List.of();
+        }
+        int last = reply.length() - 1;
+        while (last >= 0 && reply.byteAt(last) != '@') {
+            last--;
+        }
+        if (last < 0) {
+            return List.of();
+        }
+        int first = separator(reply);
+        return first < 0 || first == last ? List.of(after(reply, last)) : List.of(after(reply, first), after(reply, last));
+    }
+
+    /** The index of the {@code @} before the stored subject; -1 if there is none. */
+    private static int separator(Subject reply) {
         int dots = 0;
-        for (int i = 0; i < bytes.length - 1; i++) {
-            if (bytes[i] == '.') {
+        for (int i = 0; i < reply.length() - 1; i++) {
+            if (reply.byteAt(i) == '.') {
                 dots++;
-            } else if (bytes[i] == '@' && dots >= DOTS_BEFORE_SUFFIX) {
-                return message.withSubjects(
-                        Subject.copyOf(bytes, i + 1, bytes.length - i - 1), Subject.copyOf(bytes, 0, i));
+            } else if (reply.byteAt(i) == '@' && dots >= DOTS_BEFORE_SUFFIX) {
+                return i;
             }
         }
-        return message;
+        return -1;
+    }
+
+    private static Subject after(Subject reply, int index) {
+        return Subject.copyOf(reply.array(), index + 1, reply.length() - index - 1);
     }
 }

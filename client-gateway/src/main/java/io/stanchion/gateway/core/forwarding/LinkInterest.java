@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What one link has announced for one pattern. The link belongs to this node or to another one. Thread-safe. */
 public final class LinkInterest {
-    /** Limits each weight and each announced sum, so that no sum overflows here or on another server. */
-    public static final int WEIGHT_MAX = 1_000_000;
+    /** Limits each weight and each announced sum. A nats-server keeps one pointer for each unit of weight, with every subject that it caches. */
+    public static final int WEIGHT_MAX = 10_000;
 
     private final NextHop next;
     private final Origin origin;

@@ -1,29 +1,29 @@
 package io.stanchion.gateway.core.forwarding;
 
-import io.stanchion.gateway.core.Subject;
 import java.util.ArrayList;
+import java.util.function.BiConsumer;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import io.stanchion.gateway.core.Subject;
 
 /** What links have announced for one pattern, or for all patterns that match one subject. Immutable; the lists are never written to. */
 public final class LinkInterests {
-    public static final LinkInterests NONE = new LinkInterests(List.of());
+    public static final LinkInterests NONE = new LinkInterests(List.of(), null);
 
-    private final List<LinkInterest> all;
+    private final List<LinkInterest> plain;
+    private final @Nullable GroupTree groups;
 
-    /** Built for the first message, because most states never see one. A race only builds it twice. */
-    private @Nullable Index index;
-
-    private record Index(List<LinkInterest> plain, Map<Subject, List<LinkInterest>> groups) {}
-
-    private LinkInterests(List<LinkInterest> all) {
-        this.all = all;
+    private LinkInterests(List<LinkInterest> plain, @Nullable GroupTree groups) {
+        this.plain = plain;
+        this.groups = groups;
     }
 
-    private static LinkInterests of(List<LinkInterest> all) {
-        return all.isEmpty() ? NONE : new LinkInterests(all);
+    private static LinkInterests of(List<LinkInterest> plain, @Nullable GroupTree groups) {
+        return plain.isEmpty() && groups == null ? NONE : new LinkInterests(plain, groups);
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -31,24 +31,35 @@ public final class LinkInterests {
         return this == NONE;
     }
 
-    /** In the order of their announcements. */
-    public List<LinkInterest> all() {
-        return all;
-    }
-
-    /** The plain interest. Entries with the same next hop are adjacent. */
+    /** The plain interest, oldest first, except that entries with the same next hop are adjacent. */
     public List<LinkInterest> plain() {
-        return index().plain;
+        return plain;
     }
 
-    /** The members of queue groups, by the name of the group. */
-    public Map<Subject, List<LinkInterest>> groups() {
-        return index().groups;
+    public boolean hasGroups() {
+        return groups != null;
+    }
+
+    /** @param queueGroup null for the plain interest */
+    public List<LinkInterest> members(@Nullable Subject queueGroup) {
+        return queueGroup == null ? plain : GroupTree.get(groups, queueGroup);
+    }
+
+    /** Calls the visitor with the name and the members of each queue group. */
+    public void forEachGroup(BiConsumer<Subject, List<LinkInterest>> visitor) {
+        GroupTree.forEach(groups, visitor);
+    }
+
+    /** The members of all queue groups. */
+    public List<LinkInterest> groupMembers() {
+        List<LinkInterest> all = new ArrayList<>();
+        forEachGroup((name, members) -> all.addAll(members));
+        return all;
     }
 
     /** The entry that {@link #with} would replace; null if there is none. */
     public @Nullable LinkInterest find(LinkInterest changed) {
-        for (LinkInterest known : all) {
+        for (LinkInterest known : members(changed.queueGroup())) {
             if (known.differsOnlyInWeight(changed)) {
                 return known;
             }
@@ -62,13 +73,23 @@ public final class LinkInterests {
         if (changed.weight() == (known == null ? 0 : known.weight())) {
             return this;
         }
-        List<LinkInterest> result = new ArrayList<>(all.size() + 1);
-        result.addAll(all);
-        result.remove(known);
+        Subject name = changed.queueGroup();
+        List<LinkInterest> members = new ArrayList<>(members(name));
+        members.remove(known);
         if (changed.weight() > 0) {
-            result.add(changed);
+            members.add(endOfHop(members, changed.next()), changed);
         }
-        return of(result);
+        return name == null ? of(List.copyOf(members), groups) : of(plain, GroupTree.with(groups, name, List.copyOf(members)));
+    }
+
+    /** The index after the last entry with this next hop; the end of the list if there is none. */
+    private static int endOfHop(List<LinkInterest> members, NextHop next) {
+        for (int i = members.size(); i > 0; i--) {
+            if (members.get(i - 1).next().equals(next)) {
+                return i;
+            }
+        }
+        return members.size();
     }
 
     /** Returns this object if no entry has that next hop. */
@@ -76,44 +97,41 @@ public final class LinkInterests {
         if (isEmpty()) {
             return this;
         }
-        List<LinkInterest> others =
-                all.stream().filter(each -> !each.next().equals(next)).toList();
-        return others.size() == all.size() ? this : of(others);
+        List<LinkInterest> all = entries().toList();
+        List<LinkInterest> others = all.stream().filter(each -> !each.next().equals(next)).toList();
+        return others.size() == all.size() ? this : indexed(others);
     }
 
-    /** Merges with the entries of another pattern. */
-    public LinkInterests and(LinkInterests other) {
-        if (isEmpty() || other.isEmpty()) {
-            return isEmpty() ? other : this;
-        }
-        List<LinkInterest> both = new ArrayList<>(all.size() + other.all.size());
-        both.addAll(all);
-        both.addAll(other.all);
-        return of(both);
+    /** Merges the entries of several patterns, none of which is empty. */
+    public static LinkInterests merge(List<LinkInterests> patterns) {
+        return switch (patterns.size()) {
+            case 0 -> NONE;
+            case 1 -> patterns.get(0);
+            default -> indexed(patterns.stream().flatMap(LinkInterests::entries).toList());
+        };
     }
 
-    private Index index() {
-        Index known = index;
-        if (known == null) {
-            known = all.size() == 1 && all.get(0).queueGroup() == null ? new Index(all, Map.of()) : newIndex();
-            index = known;
-        }
-        return known;
+    private Stream<LinkInterest> entries() {
+        return groups == null ? plain.stream() : Stream.concat(plain.stream(), groupMembers().stream());
     }
 
-    private Index newIndex() {
+    private static LinkInterests indexed(List<LinkInterest> entries) {
         Map<NextHop, List<LinkInterest>> byHop = new LinkedHashMap<>();
-        Map<Subject, List<LinkInterest>> groups = new LinkedHashMap<>();
-        for (LinkInterest each : all) {
+        Map<Subject, List<LinkInterest>> byGroup = new HashMap<>();
+        for (LinkInterest each : entries) {
             Subject name = each.queueGroup();
             if (name == null) {
                 byHop.computeIfAbsent(each.next(), next -> new ArrayList<>(1)).add(each);
             } else {
-                groups.computeIfAbsent(name, added -> new ArrayList<>(1)).add(each);
+                byGroup.computeIfAbsent(name, added -> new ArrayList<>(1)).add(each);
             }
         }
         List<LinkInterest> plain = new ArrayList<>();
         byHop.values().forEach(plain::addAll);
-        return new Index(plain, groups);
+        GroupTree groups = null;
+        for (Map.Entry<Subject, List<LinkInterest>> group : byGroup.entrySet()) {
+            groups = GroupTree.with(groups, group.getKey(), group.getValue());
+        }
+        return of(plain, groups);
     }
 }

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.core.router;
 
+import java.util.function.Function;
+import io.stanchion.gateway.core.forwarding.LinkInterests;
+
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
 import io.stanchion.proto.Recipient;
@@ -41,7 +44,7 @@ final class Destinations {
                 }
             }
         }
-        return peer == null ? firstLinked(patterns, each -> each.queueGroup() == null, recipient) : peer;
+        return peer == null ? firstLinked(patterns, LinkInterests::plain, recipient) : peer;
     }
 
     /** The name of a queue group, which stays the same object while the group has members; or else a {@link LinkInterest}. */
@@ -59,14 +62,14 @@ final class Destinations {
                 }
             }
         }
-        return firstLinked(patterns, each -> each.queueGroup() != null, recipient);
+        return firstLinked(patterns, LinkInterests::groupMembers, recipient);
     }
 
     private static @Nullable LinkInterest firstLinked(
-            List<Interests> patterns, Predicate<LinkInterest> isWanted, @Nullable Recipient recipient) {
+            List<Interests> patterns, Function<LinkInterests, List<LinkInterest>> candidates, @Nullable Recipient recipient) {
         for (Interests interests : patterns) {
-            for (LinkInterest each : interests.links().all()) {
-                if (isWanted.test(each) && each.receivesFor(recipient)) {
+            for (LinkInterest each : candidates.apply(interests.links())) {
+                if (each.receivesFor(recipient)) {
                     return each;
                 }
             }

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.forwarding.LinkWeights;
+
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
 import io.stanchion.gateway.core.forwarding.LinkInterests;
@@ -97,7 +99,7 @@ final class Interests {
 
     /** Whether a queue group has members on any node or behind any link. */
     boolean hasGroups() {
-        return groups.length > 0 || !links.groups().isEmpty();
+        return groups.length > 0 || links.hasGroups();
     }
 
     /**
@@ -105,38 +107,34 @@ final class Interests {
      *
      * @param inMesh the weight of the clients of other nodes
      */
-    record Members(LocalInterestList local, int inMesh, List<LinkInterest> linked) {
-        static final Members NONE = new Members(LocalInterestList.EMPTY, 0, List.of());
+    record Members(LocalInterestList local, int inMesh, LinkWeights linked) {
+        static final Members NONE = new Members(LocalInterestList.EMPTY, 0, LinkWeights.NONE);
     }
 
     /** @param name null for the plain subscribers */
     Members members(@Nullable Subject name) {
-        List<LinkInterest> linked = new ArrayList<>();
-        for (LinkInterest each : links.all()) {
-            if (Objects.equals(name, each.queueGroup())) {
-                linked.add(each);
-            }
-        }
-        return name == null ? new Members(plain, peers.length, linked) : members(group(name), linked);
+        return name == null
+                ? new Members(plain, peers.length, LinkWeights.of(links.plain()))
+                : members(group(name), links.members(name));
     }
 
     /** The members of all queue groups, in linear time: a client or a link may be in thousands. */
     Map<Subject, Members> membersOfGroups() {
-        if (groups.length == 0 && links.isEmpty()) {
+        if (!hasGroups()) {
             return Map.of();
         }
         Map<Subject, Members> all = new LinkedHashMap<>();
-        links.groups().forEach((name, linked) -> all.put(name, members(null, linked)));
+        links.forEachGroup((name, linked) -> all.put(name, members(null, linked)));
         for (GroupInterest group : groups) {
-            all.put(group.name(), members(group, links.groups().getOrDefault(group.name(), List.of())));
+            all.put(group.name(), members(group, links.members(group.name())));
         }
         return all;
     }
 
     private static Members members(@Nullable GroupInterest group, List<LinkInterest> linked) {
         return group == null
-                ? new Members(LocalInterestList.EMPTY, 0, linked)
-                : new Members(group.members(), group.peerMembers(), linked);
+                ? new Members(LocalInterestList.EMPTY, 0, LinkWeights.of(linked))
+                : new Members(group.members(), group.peerMembers(), LinkWeights.of(linked));
     }
 
     @Nullable

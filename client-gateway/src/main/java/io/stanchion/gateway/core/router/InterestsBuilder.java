@@ -38,12 +38,14 @@ final class InterestsBuilder {
 
     private Interests merge() {
         LocalInterestList plain = LocalInterestList.EMPTY;
-        LinkInterests links = LinkInterests.NONE;
+        List<LinkInterests> links = new ArrayList<>();
         List<Peer> peers = new ArrayList<>();
         Map<Subject, GroupInterest> groups = new LinkedHashMap<>(); // a client may be in thousands
         for (Interests interests : all) {
             plain = plain.and(interests.plain());
-            links = links.and(interests.links());
+            if (!interests.links().isEmpty()) {
+links.add(interests.links());
+}
             for (Peer peer : interests.peers()) {
                 if (!peers.contains(peer)) {
                     peers.add(peer);
@@ -54,6 +56,6 @@ final class InterestsBuilder {
             }
         }
         return new Interests(
-                plain, peers.toArray(Interests.NO_PEERS), groups.values().toArray(Interests.NO_GROUPS), links);
+                plain, peers.toArray(Interests.NO_PEERS), groups.values().toArray(Interests.NO_GROUPS), LinkInterests.merge(links));
     }
 }

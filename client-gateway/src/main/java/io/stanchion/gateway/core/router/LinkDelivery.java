@@ -1,5 +1,8 @@
 package io.stanchion.gateway.core.router;
 
+import java.util.HashMap;
+import java.util.Map;
+
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * gets one copy, with the names of the queue groups that it must serve. Owned by the publishing thread.
  */
 final class LinkDelivery {
+    /** Most messages have few queue groups, and a search costs less than a map. With more, the searches would take quadratic time. */
+    private static final int SEARCHES_MAX = 8;
+
     private final Message message;
     private final Origin origin;
     private final Interests interests;
@@ -30,8 +36,15 @@ final class LinkDelivery {
     private boolean reachesLinks = true;
     private boolean isTaken;
 
-    /** The next hops that must serve queue groups. Most messages have one or none, so this is a linked list and not a map. */
+    /** The next hops that must serve queue groups, as a linked list. */
     private @Nullable Assignment assigned;
+
+    private int assignments;
+    private int groupSearches;
+
+    // Null up to SEARCHES_MAX.
+    private @Nullable Map<NextHop, Assignment> assignmentsByHop;
+    private @Nullable Map<Subject, GroupInterest> groupsByName;
 
     /** The result of the latest {@link #draw}. */
     private @Nullable NextHop drawn;
@@ -116,26 +129,39 @@ final class LinkDelivery {
         for (GroupInterest group : interests.groups()) {
             serve(group);
         }
-        if (interests.links().groups().isEmpty()) {
-            return;
+        if (interests.links().hasGroups()) {
+            interests.links().forEachGroup((name, members) -> {
+                if (findGroup(name) == null) {
+                    serve(GroupInterest.empty(name));
+                }
+            });
         }
-        for (Subject name : interests.links().groups().keySet()) {
-            if (interests.group(name) == null) {
-                serve(GroupInterest.empty(name));
+    }
+
+    /** The members of a group in this cluster; null if there are none. */
+    private @Nullable GroupInterest findGroup(Subject name) {
+        if (++groupSearches <= SEARCHES_MAX) {
+            return interests.group(name);
+        }
+        if (groupsByName == null) {
+            groupsByName = new HashMap<>();
+            for (GroupInterest group : interests.groups()) {
+                groupsByName.put(group.name(), group);
             }
         }
+        return groupsByName.get(name);
     }
 
     /** A name that a link repeats counts once. */
     private void serveGroups(List<Subject> names) {
         for (Subject name : names.size() == 1 ? names : new LinkedHashSet<>(names)) {
-            GroupInterest group = interests.group(name);
+            GroupInterest group = findGroup(name);
             serve(group == null ? GroupInterest.empty(name) : group);
         }
     }
 
     private void serve(GroupInterest group) {
-        List<LinkInterest> linked = interests.links().groups().getOrDefault(group.name(), List.of());
+        List<LinkInterest> linked = interests.links().members(group.name());
         if (serveInOwnCluster(group, linked)) {
             isTaken = true;
             return;
@@ -223,14 +249,25 @@ final class LinkDelivery {
 
     private void assign(NextHop next, Subject group) {
         Assignment known = assignmentOf(next);
-        if (known == null) {
-            assigned = new Assignment(next, group, assigned);
-        } else {
+        if (known != null) {
             known.add(group);
+            return;
+        }
+        assigned = new Assignment(next, group, assigned);
+        if (assignmentsByHop != null) {
+            assignmentsByHop.put(next, assigned);
+        } else if (++assignments > SEARCHES_MAX) {
+            assignmentsByHop = new HashMap<>();
+            for (Assignment each = assigned; each != null; each = each.earlier) {
+                assignmentsByHop.put(each.next, each);
+            }
         }
     }
 
     private @Nullable Assignment assignmentOf(NextHop next) {
+        if (assignmentsByHop != null) {
+            return assignmentsByHop.get(next);
+        }
         Assignment each = assigned;
         while (each != null && !each.next.equals(next)) {
             each = each.earlier;

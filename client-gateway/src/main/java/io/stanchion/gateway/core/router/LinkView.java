@@ -1,5 +1,8 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.forwarding.LinkWeights;
+import io.stanchion.gateway.core.forwarding.LoopMarker;
+
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.ForwardingTable;
@@ -51,8 +54,8 @@ final class LinkView {
             return;
         }
         for (String spoke : spokeClusters(before, after)) {
-            int weight = weight(after, group, spoke);
-            if (weight != weight(before, group, spoke)) {
+            int weight = weight(pattern, after, group, spoke);
+            if (weight != weight(pattern, before, group, spoke)) {
                 listener.onInterest(pattern, group, spoke, weight);
             }
         }
@@ -70,7 +73,7 @@ final class LinkView {
     }
 
     private int announced(Subject pattern, Members members, @Nullable Subject group, String spoke) {
-        return isAnnounced(pattern, group) ? weight(members, group, spoke) : 0;
+        return isAnnounced(pattern, group) ? weight(pattern, members, group, spoke) : 0;
     }
 
     /** Only a leaf node needs interest to send a routed reply; other servers read the prefix. */
@@ -86,30 +89,20 @@ final class LinkView {
             return ONE_SUM;
         }
         Set<String> names = new LinkedHashSet<>(ONE_SUM);
-        for (Members members : List.of(before, after)) {
-            for (LinkInterest each : members.linked()) {
-                if (ForwardingTable.allows(link, each.origin())) {
-                    names.add(each.origin().spokeCluster());
-                }
-            }
-        }
+        names.addAll(before.linked().spokeClusters());
+        names.addAll(after.linked().spokeClusters());
         return names;
     }
 
-    private int weight(Members members, @Nullable Subject group, String spoke) {
-        int max = group == null || link.kind() == Hop.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX;
-        long sum = 0;
-        if (spoke.isEmpty()) {
-            sum = reachable(members.local()) + (ForwardingTable.allows(link, Origin.MESH) ? members.inMesh() : 0);
+    private int weight(Subject pattern, Members members, @Nullable Subject group, String spoke) {
+        LinkWeights linked = members.linked();
+        long sum = isBySpoke ? linked.reachableFrom(link, spoke) : linked.reachableFrom(link);
+        if (LoopMarker.isMarker(pattern)) { // never that of a client, and to a spoke only as its own echo
+            sum = link.kind() == Hop.LEAF && !linked.contains(link) ? 0 : sum;
+        } else if (spoke.isEmpty()) {
+            sum += reachable(members.local()) + (ForwardingTable.allows(link, Origin.MESH) ? members.inMesh() : 0);
         }
-        List<LinkInterest> linked = members.linked();
-        for (int i = 0; i < linked.size() && sum < max; i++) {
-            Origin origin = linked.get(i).origin();
-            if ((!isBySpoke || spoke.equals(origin.spokeCluster())) && ForwardingTable.allows(link, origin)) {
-                sum += linked.get(i).weight();
-            }
-        }
-        return (int) Math.min(sum, max);
+        return (int) Math.min(sum, group == null || link.kind() == Hop.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX);
     }
 
     private long reachable(LocalInterestList subscriptions) {

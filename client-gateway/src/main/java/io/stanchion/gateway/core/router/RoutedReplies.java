@@ -76,7 +76,7 @@ final class RoutedReplies {
                 }
             }
         }
-        for (LinkInterest linked : interests.links().all()) {
+        for (LinkInterest linked : interests.links().plain()) {
             if (linked.origin().hop() == Hop.LEAF && now - linked.sinceNanos() < WINDOW_NANOS) {
                 return true;
             }

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.core.router;
 
+import java.nio.file.Path;
+import io.stanchion.gateway.core.memory.ShrinkingMap;
+
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
@@ -34,7 +37,7 @@ public final class RouterLink implements AutoCloseable {
     private final NextHop outgoing;
 
     /** What the other server has announced. Guarded by this, like the next two fields. */
-    private final Map<Key, Integer> weights = new LinkedHashMap<>();
+    private final Map<Key, Integer> weights = new ShrinkingMap<>();
 
     private long interestBytes;
     private @Nullable LinkView view;
@@ -111,8 +114,8 @@ public final class RouterLink implements AutoCloseable {
 
     /** Whether the other server has announced plain interest in exactly this pattern. Takes no lock. */
     public boolean hasAnnounced(Subject pattern) {
-        for (LinkInterest each : table.trie().at(pattern).links().all()) {
-            if (each.next().equals(outgoing) && each.queueGroup() == null) {
+        for (LinkInterest each : table.trie().at(pattern).links().plain()) {
+            if (each.next().equals(outgoing)) {
                 return true;
             }
         }

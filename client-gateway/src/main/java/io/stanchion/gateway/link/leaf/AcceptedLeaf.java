@@ -29,12 +29,10 @@ import org.jspecify.annotations.Nullable;
  * &gt; INFO {"connect_info":true,"import":{..},"export":{..}}
  * </pre>
  *
- * <p>What the permissions forbid is dropped, and the link stays up: all clients behind it would suffer for one.
+ * <p>A spoke that ignores the lists in that INFO loses its link. What only the real permissions forbid is dropped, because the spoke could
+ * not know.
  */
 final class AcceptedLeaf implements Dialect {
-    /** So that a spoke cannot fill the disk. */
-    private static final int VIOLATIONS_LOGGED_MAX = 20;
-
     private static final String TOO_MANY_LINKS = "maximum account active connections exceeded";
     private static final String DUPLICATE = "Duplicate Remote LeafNode Connection";
 
@@ -51,9 +49,8 @@ final class AcceptedLeaf implements Dialect {
 
     private AccountRules.Limits limits = AccountRules.Limits.NONE;
     private List<String> sentUrls = List.of();
-    private int violations;
 
-    private record Established(Account account, AcceptedRules rules, LeafTraffic traffic, ServedLink served) {}
+    private record Established(SpokeHello hello, Account account, AcceptedRules rules, LeafTraffic traffic, SpokeInterest interest, ServedLink served) {}
 
     AcceptedLeaf(LinkContext context, Link link, LeafPort port) {
         this.context = context;
@@ -137,14 +134,14 @@ final class AcceptedLeaf implements Dialect {
         rules.chargeTo(owner);
         link.sendInfo(newInfo(account)
                 .put("connect_info", true)
-                .putRules("import", rules.imports())
-                .putRules("export", rules.exports()));
-        LeafTraffic traffic = new LeafTraffic(link, account, hello.cluster(), rules, port.loopDetector(account.name()));
+                .putRules("import", rules.advertised().imports())
+                .putRules("export", rules.advertised().exports()));
+        LeafTraffic traffic = new LeafTraffic(context, link, account, hello.cluster(), rules, port.loopDetector(account.name()));
+        traffic.binding().beforeEachSend(rules::onSending);
+        SpokeInterest interest = new SpokeInterest(link, rules, traffic.binding()::onInterest);
         ServedLink served = context.serving().open(link, Hop.LEAF, hello.cluster(), hello.name());
-        established = new Established(account, rules, traffic, served);
-        if (rules.announcesAllInboxes()) {
-            traffic.announce(AcceptedRules.INBOXES);
-        }
+        established = new Established(hello, account, rules, traffic, interest, served);
+        rules.inboxWildcards().forEach(traffic::announce);
         traffic.start(served);
         renewLogin(); // changes are reported only to links that have been admitted
     }
@@ -186,44 +183,42 @@ final class AcceptedLeaf implements Dialect {
 
     @Override
     public void onInterest(InterestLine line) {
-        LeafTraffic traffic = Objects.requireNonNull(established).traffic;
-        int countBefore = traffic.interestCount();
-        if (traffic.isLoop(line)) {
-            traffic.failAsLoop();
-        } else if (!traffic.tryAddInterest(line)) {
-            if (!LeafSubjects.permitsInterest(established.rules.imports(), line.pattern(), null)) {
-                logViolation("Subscription Violation", line.pattern());
-            }
-        } else if (traffic.interestCount() > Math.max(countBefore, limits.subscriptionsMax())) {
-            traffic.tryAddInterest(new InterestLine(null, null, line.pattern(), line.queue(), 0));
-            logViolation("maximum subscriptions exceeded", line.pattern());
+        Established present = Objects.requireNonNull(established);
+        if (present.traffic.isLoop(line)) {
+            present.traffic.failAsLoop();
+        } else if (line.weight() > 0 && present.rules.advertised().isViolatedByInterest(line.pattern())) {
+            failAsViolation("Subscription", line.pattern());
+        } else if (present.traffic.carries(line) && !present.interest.trySet(line, limits.subscriptionsMax())) {
+            present.traffic.logDropped("maximum subscriptions exceeded", line.pattern());
         }
     }
 
-    /** Only what the spoke could have known from our INFO counts as a violation. */
     @Override
     public void onMessage(MessageFrame frame) {
         Established present = Objects.requireNonNull(established);
         if (frame.contentLength() > limits.payloadMaxBytes()) {
-            logViolation("Maximum Payload Violation", frame.subject());
-        } else if (!present.traffic.tryDeliver(frame)
-                && !present.rules.exports().permits(frame.subject())) {
-            logViolation("Publish Violation", frame.subject());
+            present.traffic.logDropped("Maximum Payload Violation", frame.subject());
+        } else if (!present.traffic.tryDeliver(frame) && present.rules.advertised().isViolatedByMessage(frame.subject())) {
+            onForbiddenMessage(present, frame.subject());
         }
     }
 
-    private void logViolation(String what, Subject subject) {
-        if (violations < VIOLATIONS_LOGGED_MAX) {
-            violations++;
-            context.gateway()
-                    .clientErrors()
-                    .write(link + " - " + what + " - User "
-                            + NatsWriter.quoted(login.user().name()) + ", Subject "
-                            + NatsWriter.quoted(subject.toString())
-                            + (violations == VIOLATIONS_LOGGED_MAX
-                                    ? "; further violations of this link are not logged"
-                                    : ""));
+    /** An older nats-server sends an imported stream to our wildcards if the list permits the stream's original subject. That is no lie. */
+    private void onForbiddenMessage(Established present, Subject subject) {
+        if (present.hello.checksExportedSubjects() && present.rules.hasAnnouncedWiderPattern()) {
+            present.traffic.logDropped("Publish Violation", subject);
+        } else {
+            failAsViolation("Publish", subject);
         }
+    }
+
+    private void failAsViolation(String operation, Subject subject) {
+        String error = "Permissions Violation for " + operation + " to " + LeafTraffic.quoted(subject);
+        link.fail(
+                error + " - User " + NatsWriter.quoted(login.user().name())
+                        + "; the leaf node ignores the permissions that it was told",
+                error,
+                CloseReason.PROTOCOL_VIOLATION);
     }
 
     @Override

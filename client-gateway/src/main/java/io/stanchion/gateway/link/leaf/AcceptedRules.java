@@ -1,5 +1,8 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.core.forwarding.LoopMarker;
+import java.util.stream.Stream;
+
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.access.ClientAuthorizer;
 import io.stanchion.gateway.core.Message;
@@ -23,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  * permissions, and this class drops the difference.
  */
 final class AcceptedRules implements LeafRules {
-    /** Announced to a restricted spoke in place of single inboxes, whose names it must not learn. */
-    static final Subject INBOXES = Subject.of("_INBOX.>");
-
+    private static final Subject INBOXES = Subject.of("_INBOX.>");
     private static final Subject PUBLISH_ACKS = Subject.of("_STAN.acks.>");
 
     /** A spoke of version 2.9 or 2.10 checks an answer through a gateway with its prefix. */
@@ -39,8 +40,8 @@ final class AcceptedRules implements LeafRules {
     private final List<Subject> deniedBySpoke;
     private final List<Subject> streamingRequests;
     private final Executor loop;
-    private final SubjectRules exports;
-    private final SubjectRules imports;
+    private final AdvertisedPermissions advertised;
+    private volatile boolean hasAnnouncedWiderPattern;
 
     /**
      * @param identity see {@link Login#user}
@@ -58,9 +59,11 @@ final class AcceptedRules implements LeafRules {
         this.deniedBySpoke = deniedBySpoke;
         this.streamingRequests = streamingRequestsOf(account, permissions);
         this.loop = loop;
-        this.exports = isRestricted ? LeafSubjects.widened(permissions.publish(), addedExports()) : SubjectRules.ALL;
-        this.imports = LeafSubjects.widened(
-                permissions.subscribe(), permissions.channels() == null ? List.of() : List.of(INBOXES, PUBLISH_ACKS));
+        this.advertised = new AdvertisedPermissions(
+                isRestricted ? LeafSubjects.widened(permissions.publish(), addedExports()) : SubjectRules.ALL,
+                LeafSubjects.widened(
+                        permissions.subscribe(),
+                        permissions.channels() == null ? List.of() : List.of(INBOXES, PUBLISH_ACKS)));
     }
 
     /** The requests that need no permission for their subject. */
@@ -86,28 +89,26 @@ final class AcceptedRules implements LeafRules {
     private List<Subject> addedExports() {
         List<Subject> added = new ArrayList<>(streamingRequests);
         added.add(ROUTED_REPLIES);
-        if (announcesAllInboxes()) {
+        if (mayAnswer()) {
             added.add(INBOXES);
         }
         return added;
     }
 
-    /** What the spoke is told that it may publish. */
-    SubjectRules exports() {
-        return exports;
+    /** Whether the user may publish to inboxes that its list of subjects does not name. */
+    private boolean mayAnswer() {
+        return permissions.channels() != null || permissions.responsesMax() != 0;
     }
 
-    /** What the spoke is told that it may subscribe to. */
-    SubjectRules imports() {
-        return imports;
+    AdvertisedPermissions advertised() {
+        return advertised;
     }
 
-    /** Whether {@link #INBOXES} must be announced: the user is restricted, and may publish to some inbox. */
-    boolean announcesAllInboxes() {
-        return isRestricted
-                && (permissions.channels() != null
-                        || permissions.responsesMax() != 0
-                        || LeafSubjects.permitsInterest(permissions.publish(), INBOXES, null));
+    /** What a restricted spoke is told in place of single inboxes, whose names it must not learn. */
+    List<Subject> inboxWildcards() {
+        return Stream.of(INBOXES, PUBLISH_ACKS)
+                .filter(inboxes -> isRestricted && LeafSubjects.permitsInterest(advertised.exports(), inboxes, null))
+                .toList();
     }
 
     @Override
@@ -129,18 +130,29 @@ final class AcceptedRules implements LeafRules {
         if (group == null && (INBOXES.covers(pattern) || PUBLISH_ACKS.covers(pattern))) {
             return false;
         }
-        return LeafSubjects.permitsInterest(permissions.publish(), pattern, null)
+        boolean isAnnounced = LeafSubjects.permitsInterest(permissions.publish(), pattern, null)
                 || LeafSubjects.anyOverlaps(streamingRequests, pattern);
+        if (isAnnounced && !hasAnnouncedWiderPattern && advertised.exceedsExports(pattern)) {
+            hasAnnouncedWiderPattern = true;
+        }
+        return isAnnounced;
     }
 
-    @Override
-    public boolean takesInterest(Subject pattern, @Nullable Subject group) {
-        if (LeafSubjects.anyCovers(deniedBySpoke, pattern)) {
-            return false;
+    /** Whether this node has announced a wildcard that also matches subjects outside the spoke's list. */
+    boolean hasAnnouncedWiderPattern() {
+        return hasAnnouncedWiderPattern;
+    }
+
+    /** See {@link LeafSubjects#permittedParts}. A routed reply never goes to a spoke, so interest in one does not count. */
+    List<Subject> permittedParts(Subject pattern, @Nullable Subject group) {
+        if (LoopMarker.isMarker(pattern)) {
+            return List.of(pattern);
         }
-        // The second case is an inbox of a user with channel permissions.
-        return LeafSubjects.permitsInterest(permissions.subscribe(), pattern, group)
-                || (authorizer.isForStreamingOnly(pattern, group) && authorizer.maySubscribe(pattern, group));
+        if (ReplyPrefix.isReserved(pattern) || LeafSubjects.anyCovers(deniedBySpoke, pattern)) {
+            return List.of();
+        }
+        boolean isStreamingInbox = authorizer.isForStreamingOnly(pattern, group) && authorizer.maySubscribe(pattern, group);
+        return isStreamingInbox ? List.of(pattern) : LeafSubjects.permittedParts(permissions.subscribe(), pattern, group);
     }
 
     @Override
@@ -150,23 +162,17 @@ final class AcceptedRules implements LeafRules {
                 || !authorizer.privacy().allows(message, subject)) {
             return false;
         }
-        if (!isRestricted) {
-            return true;
-        }
-        boolean isStreaming = message.recipient() != null && permissions.channels() != null;
-        if (!isStreaming && !receivable.permits(subject)) {
-            return false;
-        }
-        if (isStreaming || permissions.responsesMax() != 0) {
-            permitReply(message);
-        }
-        return true;
+        return !isRestricted || isStreaming(message) || receivable.permits(subject);
     }
 
-    /** The task is queued on the link's event loop before the message is. */
-    private void permitReply(Message message) {
+    private boolean isStreaming(Message message) {
+        return message.recipient() != null && permissions.channels() != null;
+    }
+
+    /** Any thread: permits the answer to a message that is sent to the spoke. The task is queued on the event loop before the message is. */
+    void onSending(Message message) {
         Subject reply = message.reply();
-        if (reply != null) {
+        if (reply != null && (isStreaming(message) || permissions.responsesMax() != 0)) {
             Message request = new Message(
                     message.subject(),
                     ReplyPrefix.strip(reply),

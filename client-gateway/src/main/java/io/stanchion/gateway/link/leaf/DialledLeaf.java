@@ -46,9 +46,10 @@ final class DialledLeaf implements Dialect {
     private SubjectRules hubImports = SubjectRules.ALL;
     private SubjectRules hubExports = SubjectRules.ALL;
 
-    // Null until the link is established.
-    private @Nullable LeafTraffic traffic;
-    private @Nullable ServedLink served;
+    /** Null until the link is established. */
+    private @Nullable Established established;
+
+    private record Established(DialledRules rules, LeafTraffic traffic, ServedLink served) {}
 
     /** What the link waits for. */
     private enum State {
@@ -142,11 +143,13 @@ final class DialledLeaf implements Dialect {
         hubExports = info.rules("export");
         discover(info);
         Account account = context.accounts().named(remote.account());
-        traffic = new LeafTraffic(link, account, "", new DialledRules(account, remote, hubImports, hubExports), loops);
-        // Not named by its URLs, which may differ between our nodes: under two names, two nodes would store each
-        // publish.
-        served = context.serving().open(link, Hop.HUB, remote.account(), identity.serverName());
-        traffic.start(served);
+        DialledRules rules = new DialledRules(account, remote, hubImports, hubExports);
+LeafTraffic traffic = new LeafTraffic(context, link, account, "", rules, loops);
+        // Not named by its URLs, which may differ between our nodes.
+        // Under two names, two nodes would store each publish.
+        ServedLink served = context.serving().open(link, Hop.HUB, remote.account(), identity.serverName());
+established = new Established(rules, traffic, served);
+traffic.start(served);
         hub.onEstablished();
     }
 
@@ -173,18 +176,19 @@ final class DialledLeaf implements Dialect {
 
     @Override
     public void onInterest(InterestLine line) {
-        LeafTraffic present = Objects.requireNonNull(traffic);
+        LeafTraffic present = Objects.requireNonNull(established).traffic;
         if (present.isLoop(line)) {
             hub.dialler().delayNext(LoopDetector.DELAY_MILLIS);
             present.failAsLoop();
-        } else {
-            present.tryAddInterest(line); // a hub does not know deny_exports, so it has done nothing wrong
+        } else if (present.carries(line) && established.rules.takesInterest(line.pattern())) {
+            present.binding().onInterest(line);
         }
     }
 
+    /** A forbidden message does not end the link, because a nats-server forgets {@code deny_pub} at a reload. */
     @Override
     public void onMessage(MessageFrame frame) {
-        Objects.requireNonNull(traffic).tryDeliver(frame);
+        Objects.requireNonNull(established).traffic.tryDeliver(frame);
     }
 
     /** The hub closes the link after an error that is fatal. Some of these would only repeat at the next attempt. */
@@ -202,8 +206,8 @@ final class DialledLeaf implements Dialect {
 
     @Override
     public void onClosed(CloseReason reason) {
-        if (served != null) {
-            served.close();
+        if (established != null) {
+            established.served.close();
             hub.onEnded();
         }
     }

@@ -61,9 +61,9 @@ final class DialledRules implements LeafRules {
         return LeafSubjects.permitsInterest(imports, pattern, group);
     }
 
-    @Override
-    public boolean takesInterest(Subject pattern, @Nullable Subject group) {
-        return LeafSubjects.permitsInterest(exports, pattern, null);
+    /** Whether interest of the hub counts. The hub does not know {@code deny_exports}, so it also announces other interest. */
+    boolean takesInterest(Subject pattern) {
+        return LeafSubjects.isProtocolInterest(pattern) || LeafSubjects.permitsInterest(exports, pattern, null);
     }
 
     @Override

@@ -18,9 +18,6 @@ interface LeafRules {
     /** Any thread: whether this node announces this interest to the other server. */
     boolean announces(Subject pattern, @Nullable Subject group);
 
-    /** Whether interest that the other server has announced counts. */
-    boolean takesInterest(Subject pattern, @Nullable Subject group);
-
     /** Any thread: whether the other server may receive this message. */
     boolean sends(Message message);
 

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.core.forwarding.LoopMarker;
+
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.SubjectRules;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How allow and deny lists apply to a leaf link. A client may not subscribe to a wildcard that is wider than its permissions. A link may
- * announce one, and each message is checked instead.
+ * announce one, and gets the permitted messages.
  */
 final class LeafSubjects {
     /** These stay inside a JetStream domain. A hub closes a link that announces one of them. */
@@ -28,7 +30,7 @@ final class LeafSubjects {
 
     /** Whether this interest belongs to the protocol, so that it crosses a link whatever the permissions are. */
     static boolean isProtocolInterest(Subject pattern) {
-        return LoopDetector.isMarker(pattern) || ReplyPrefix.isReserved(pattern);
+        return LoopMarker.isMarker(pattern) || ReplyPrefix.isReserved(pattern);
     }
 
     static boolean anyCovers(List<Subject> patterns, Subject subject) {
@@ -51,26 +53,40 @@ final class LeafSubjects {
         return SubjectMapping.overlap(one, other) != null;
     }
 
-    /**
-     * Whether the rules permit some subject of this interest. A message cannot be checked against an entry that names a queue group. So
-     * interest that such an entry concerns must be permitted as a whole.
-     */
+    /** Whether the rules permit some subject of this interest. */
     static boolean permitsInterest(SubjectRules rules, Subject pattern, @Nullable Subject group) {
         List<Entry> allow = rules.allow();
-        if ((allow != null && namesGroup(allow, pattern)) || (group != null && namesGroup(rules.deny(), pattern))) {
-            return rules.allows(pattern, group) && !rules.deniesAnyOf(pattern, group);
-        }
         return (allow == null || allow.stream().anyMatch(entry -> overlap(entry.pattern(), pattern)))
-                && rules.deny().stream()
-                        .noneMatch(entry ->
-                                entry.group() == null && entry.pattern().covers(pattern));
+                && !isDenied(rules, pattern, group);
     }
 
-    private static boolean namesGroup(List<Entry> entries, Subject pattern) {
-        return entries.stream().anyMatch(entry -> entry.group() != null && overlap(entry.pattern(), pattern));
+    /** Patterns that a client with these rules could subscribe to, and that together match the permitted subjects of this interest. */
+    static List<Subject> permittedParts(SubjectRules rules, Subject pattern, @Nullable Subject group) {
+        List<Entry> allow = rules.allow();
+        if (allow == null || pattern.isLiteral() || rules.allows(pattern, group)) {
+            return rules.allows(pattern, group) && !isDenied(rules, pattern, group) ? List.of(pattern) : List.of();
+        }
+        return allow.stream()
+                .map(entry -> SubjectMapping.overlap(entry.pattern(), pattern))
+                .filter(part -> part != null && rules.allows(part, group) && !isDenied(rules, part, group))
+                .distinct()
+                .toList();
     }
 
-    /** The same rules for any queue group, for messages whose interest {@link #permitsInterest} has checked. */
+    /** A message cannot be checked against an entry that names a queue group. So such an entry denies all interest that it overlaps. */
+    private static boolean isDenied(SubjectRules rules, Subject pattern, @Nullable Subject group) {
+        for (Entry entry : rules.deny()) {
+            Subject denied = entry.group();
+            if (denied == null
+                    ? entry.pattern().covers(pattern)
+                    : group != null && denied.covers(group) && overlap(entry.pattern(), pattern)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The same rules for any queue group, for messages whose interest {@link #permittedParts} has checked. */
     static SubjectRules withoutGroups(SubjectRules rules) {
         List<Entry> allow = rules.allow();
         return new SubjectRules(

@@ -1,5 +1,10 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.status.LinkIdentity;
+import io.stanchion.gateway.wire.NatsWriter;
+
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
@@ -16,20 +21,31 @@ import org.jspecify.annotations.Nullable;
 
 /** The interest and the messages of an established leaf link, which are the same for a hub and a spoke. Owned by the link's event loop. */
 final class LeafTraffic {
+    /** So that another server cannot fill the disk. */
+    private static final int DROPS_LOGGED_MAX = 20;
+
+    /** Subjects may be this many times {@code max_control_line}, because a JetStream delivery adds a second subject to that of its client. */
+    private static final int SUBJECTS_FACTOR = 2;
+
+    private final LinkContext context;
     private final Link link;
-    private final Account account;
     private final LeafRules rules;
     private final LoopDetector loops;
     private final LinkBinding binding;
+    private int drops;
 
     /** @param spokeCluster the cluster of the other server if it is the spoke; otherwise empty */
-    LeafTraffic(Link link, Account account, String spokeCluster, LeafRules rules, LoopDetector loops) {
+    LeafTraffic(LinkContext context, Link link, Account account, String spokeCluster, LeafRules rules, LoopDetector loops) {
+        this.context = context;
         this.link = link;
-        this.account = account;
         this.rules = rules;
         this.loops = loops;
         this.binding =
                 link.bind(account, link.isDialled() ? Hop.HUB : Hop.LEAF, spokeCluster, rules.login(), this::sends);
+    }
+
+    LinkBinding binding() {
+        return binding;
     }
 
     /** Announces all interest, and lets the clients behind the link reach the services. */
@@ -68,43 +84,71 @@ final class LeafTraffic {
         link.fail(loops.error() + "; leaf links must form a tree", loops.error(), CloseReason.LOOP_DETECTED);
     }
 
-    /** Returns false if the rules forbid the interest. */
-    boolean tryAddInterest(InterestLine line) {
+    /** Whether a leaf link carries this interest, whatever its permissions are. */
+    boolean carries(InterestLine line) {
         Subject pattern = line.pattern();
-        boolean isTaken = line.weight() == 0
-                || LeafSubjects.isProtocolInterest(pattern)
-                || (!LeafSubjects.isLocal(pattern) && rules.takesInterest(pattern, line.queue()));
-        if (isTaken && !isKnownMarker(line)) {
-            binding.onInterest(line);
-        }
-        return isTaken;
+        return pattern.isPattern()
+                && !LeafSubjects.isLocal(pattern)
+                && !loops.isOfThisCluster(pattern)
+                && checkLength(pattern, line.queue());
     }
 
-    /**
-     * A spoke could repeat the marker of another server, which would then close its own link. If the repetition comes from a real loop, that
-     * loop also returns the marker of this node.
-     */
-    private boolean isKnownMarker(InterestLine line) {
-        Subject pattern = line.pattern();
-        if (line.weight() == 0 || !LoopDetector.isMarker(pattern)) {
-            return false;
-        }
-        return link.isDialled()
-                ? loops.isOfThisCluster(pattern)
-                : account.router().isAnnouncedByLink(pattern);
-    }
-
-    int interestCount() {
-        return binding.accountLink().interestCount();
-    }
-
-    /** Returns false if the rules forbid the message. They see the subject behind a reply prefix. A second prefix would hide it, and is refused. */
+    /** Returns false if the rules forbid the subject. They see the subject behind a reply prefix. */
     boolean tryDeliver(MessageFrame frame) {
         SubjectMatch match = binding.match(ReplyPrefix.strip(frame.subject()));
-        if (ReplyPrefix.isIn(match.subject()) || LeafSubjects.isLocal(match.subject()) || !rules.takesMessage(match)) {
+        boolean isRouted = ReplyPrefix.isIn(frame.subject());
+        // A second prefix would hide the subject. And behind a prefix, a streaming request would not reach the service that checks it.
+        if ((isRouted && (ReplyPrefix.isIn(match.subject()) || match.reachesService()))
+                || LeafSubjects.isLocal(match.subject())
+                || !rules.takesMessage(match)) {
             return false;
         }
-        binding.deliver(frame);
+        Subject reply = frame.reply();
+        if (checkLength(frame.subject(), reply) && (reply == null || checkReply(ReplyPrefix.strip(reply)))) {
+            // Other servers would remember the prefix of a spoke, and divert what their clients publish to the reply subject.
+            binding.deliver(frame, frame.subject(), reply == null || link.isDialled() ? reply : ReplyPrefix.strip(reply));
+        }
         return true;
+    }
+
+    /** The reply of a JetStream delivery tells clients another subject, which must be permitted too. */
+    private boolean checkReply(Subject reply) {
+        if (ReplyPrefix.isIn(reply)) {
+            logDropped("Publish Violation by a reply with two prefixes", reply);
+            return false;
+        }
+        for (Subject shown : JetStreamDelivery.shownSubjects(reply)) {
+            if (!rules.permissions().publish().permits(shown)) {
+                logDropped("Publish Violation by a JetStream delivery; permit the subjects of the stream on this link", shown);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A line that fills the limit of this link would exceed the limit of the next one, and end it. */
+    private boolean checkLength(Subject subject, @Nullable Subject replyOrGroup) {
+        int bytes = subject.length() + (replyOrGroup == null ? 0 : replyOrGroup.length());
+        if (bytes > (long) SUBJECTS_FACTOR * context.limits().controlLineMaxBytes()) {
+            logDropped("maximum control line exceeded; raise max_control_line", subject);
+            return false;
+        }
+        return true;
+    }
+
+    /** Reports a message or a subscription of the other server that this node ignores. */
+    void logDropped(String reason, Subject subject) {
+        if (drops < DROPS_LOGGED_MAX) {
+            drops++;
+            context.gateway()
+                    .clientErrors()
+                    .write(link + " - " + reason + " - Subject " + quoted(subject)
+                            + (drops == DROPS_LOGGED_MAX ? "; further violations of this link are not logged" : ""));
+        }
+    }
+
+    /** Shortened, for the log or an error. */
+    static String quoted(Subject subject) {
+        return NatsWriter.quoted(LinkIdentity.printable(subject.toString()));
     }
 }

@@ -1,13 +1,15 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.core.forwarding.LoopMarker;
+
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
- * Detects a cycle of leaf links in one account. Each server announces interest in a marker, and passes on the markers of others. So a marker
- * returns only through a cycle. Immutable.
+ * Detects a cycle of leaf links in one account. Each server announces a {@link LoopMarker}, which returns to it only through a cycle.
+ * Immutable.
  *
  * <p>A cycle may leave our cluster at one node and return at another. So the markers of our nodes have a common prefix, by which each node
  * recognises all of them.
@@ -18,9 +20,6 @@ final class LoopDetector {
 
     /** A nats-server recognises the error by these words. */
     static final String ERROR = "Loop detected";
-
-    private static final String MARKER_PREFIX = "$LDS.";
-    private static final Subject MARKERS = Subject.of(MARKER_PREFIX);
 
     private final String account;
     private final Subject clusterPrefix;
@@ -33,14 +32,9 @@ final class LoopDetector {
     LoopDetector(String cluster, String node, String account) {
         this.account = account;
         byte[] name = (cluster + "\n" + account).getBytes(StandardCharsets.UTF_8);
-        String prefix = MARKER_PREFIX + UUID.nameUUIDFromBytes(name).toString().replace("-", "");
+        String prefix = LoopMarker.PREFIX + UUID.nameUUIDFromBytes(name).toString().replace("-", "");
         this.clusterPrefix = Subject.of(prefix);
         this.marker = Subject.of(prefix + node);
-    }
-
-    /** Whether this is the marker of any server. */
-    static boolean isMarker(Subject pattern) {
-        return pattern.startsWith(MARKERS);
     }
 
     /** The marker of this node. */

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param cluster a server without a cluster counts as a cluster of its own name
  * @param remoteAccount the account of the link at the spoke; nats-server 2.9 sends none
  * @param deniedImports the spoke's {@code deny_imports}
+ * @param checksExportedSubjects whether it may be a nats-server that applies our lists to the original subject of an imported stream
  */
-record SpokeHello(String serverId, String name, String cluster, String remoteAccount, List<Subject> deniedImports) {
+record SpokeHello(String serverId, String name, String cluster, String remoteAccount, List<Subject> deniedImports, boolean checksExportedSubjects) {
     // A spoke recognises these errors by their words, and waits longer before it dials again.
     static final String SAME_CLUSTER = "remote leafnode has same cluster name";
     static final String MINIMUM_VERSION = "connection rejected since minimum version required is";
@@ -33,6 +34,7 @@ record SpokeHello(String serverId, String name, String cluster, String remoteAcc
     static SpokeHello of(LinkJson connect) {
         String name = LinkIdentity.printable(connect.text("name"));
         String cluster = LinkIdentity.printable(connect.text("cluster"));
+        int[] version = numbersOf(connect.text("version"));
         return new SpokeHello(
                 LinkIdentity.printable(connect.text("server_id")),
                 name,
@@ -42,7 +44,8 @@ record SpokeHello(String serverId, String name, String cluster, String remoteAcc
                         .limit(DENIED_IMPORTS_MAX)
                         .map(Subject::of)
                         .filter(Subject::isPattern)
-                        .toList());
+                        .toList(),
+version[0] == 2 && version[1] < 15);
     }
 
     /**

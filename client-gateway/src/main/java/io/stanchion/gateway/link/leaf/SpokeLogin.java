@@ -99,6 +99,8 @@ final class SpokeLogin {
                 });
             } catch (JwtException e) {
                 link.execute(() -> fetchAccountOrRefuse(verifier, e, () -> checkJwt(verifier, shown, onAccepted)));
+            } catch (RuntimeException e) { // the link waits for a result
+                link.execute(() -> link.failLoginFor("the JWT cannot be checked: " + e));
             }
         };
         queuedCheck = check;
@@ -179,19 +181,21 @@ final class SpokeLogin {
         return principal == null ? user().name() : principal.identity();
     }
 
-    /** The limits of the account, lowered by those of the JWT. */
+    /** The limits of the account, lowered by those of the JWT and of the server. */
     AccountRules.Limits limits() {
         AccountRules.Limits account = context.accounts().named(user().account()).limits();
         JwtPrincipal.Limits jwt = principal == null ? JwtPrincipal.Limits.NONE : principal.limits();
+        int ofServer = context.limits().subscriptionsMax();
         return new AccountRules.Limits(
                 account.connectionsMax(),
-                lower(account.subscriptionsMax(), jwt.subscriptions()),
+                lower(lower(account.subscriptionsMax(), jwt.subscriptions()), ofServer > 0 ? ofServer : -1),
                 lower(account.payloadMaxBytes(), jwt.payloadBytes()),
                 lower(account.leafLinksMax(), jwt.connections()));
     }
 
-    private static int lower(int ofAccount, long ofJwt) {
-        return ofJwt < 0 ? ofAccount : (int) Math.min(ofAccount, ofJwt);
+    /** @param other negative for no limit */
+    private static int lower(int limit, long other) {
+        return other < 0 ? limit : (int) Math.min(limit, other);
     }
 
     /** The heap that a JWT and its permissions take; users of the configuration are shared. */

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.core.forwarding;
 
+import java.util.stream.IntStream;
+import java.util.Map;
+
 import static io.stanchion.gateway.core.forwarding.RecordingLink.message;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -110,6 +114,57 @@ class LinkForwardingTest {
         east2.link.close();
         assertThat(west.announced).containsOnly(entry("jobs q", 3));
         assertThat(far.announcements).isOne();
+    }
+
+    @Test
+    void shouldPassAMarkerToHubsAndToASpokeOnlyAsItsOwnEcho() {
+        RecordingLink hub = link(Hop.HUB).announcing().subscribe("$LDS.hub");
+        RecordingLink east = leaf("east").announcing().subscribe("$LDS.east");
+        RecordingLink west = leaf("west").announcing();
+        RecordingLink north = leaf("north").announcing();
+        leaf("east").subscribe("$LDS.east");
+        subscribe("$LDS.client", null, Scope.CLUSTER);
+        assertThat(hub.announced).containsOnlyKeys("$LDS.east");
+        assertThat(List.of(east, west, north)).allMatch(spoke -> spoke.announced.isEmpty());
+
+        west.subscribe("$LDS.east");
+        north.subscribe("$LDS.hub");
+
+        assertThat(List.of(east.announced, west.announced)).containsOnly(Map.of("$LDS.east", 1));
+        assertThat(north.announced).containsOnlyKeys("$LDS.hub");
+    }
+
+    /** In quadratic time, this takes minutes. */
+    @Test
+    @Timeout(60)
+    void shouldKeepAndServeTensOfThousandsOfQueueGroupsOfOnePattern() {
+        int count = 60_000;
+        RecordingLink hub = link(Hop.HUB).announcing();
+        RecordingLink leaf = leaf("east");
+        IntStream.range(0, 20).forEach(i -> subscribe("jobs", "q" + i, Scope.CLUSTER));
+        IntStream.range(0, count).forEach(i -> leaf.join("jobs", "q" + i, 1));
+        IntStream.range(count / 2, count).forEach(i -> leaf.join("jobs", "q" + i, 0));
+
+        publish("jobs", 1);
+
+        assertThat(received).hasSize(20);
+        assertThat(leaf.sent.get(0).split(",")).hasSize(count / 2 - 20);
+        assertThat(hub.announced).hasSize(count / 2);
+        leaf.link.close();
+        assertThat(hub.announced).hasSize(20);
+    }
+
+    @Test
+    void shouldSendOneCopyToEachOfManyLinksWithItsOwnQueueGroups() {
+        List<RecordingLink> leaves = IntStream.range(0, 50)
+                .mapToObj(i -> leaf("").subscribe("*").join("jobs", "a" + i, 1).join("*", "b" + i, 1))
+                .toList();
+
+        publish("jobs", 1);
+
+        for (int i = 0; i < leaves.size(); i++) {
+            assertThat(leaves.get(i).sent).singleElement().isIn("jobs [a%1$d, b%1$d]".formatted(i), "jobs [b%1$d, a%1$d]".formatted(i));
+        }
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.link.leaf;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.rules;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
@@ -29,7 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** What crosses the link of a spoke that ignores what it is told. */
+/** What crosses the link of a spoke, whether it keeps to what it is told or not. */
 class AcceptedLeafTest {
     private static final Login ANN = new Login("ann", true);
     private static final Permissions CHANNELS_ONLY = new Permissions(
@@ -52,7 +55,8 @@ class AcceptedLeafTest {
     private ScriptedPeer link(String name, String moreFields) throws IOException {
         ScriptedPeer spoke = network.add(ScriptedPeer.dial(hub.leafPort()));
         spoke.readLine();
-        spoke.say("CONNECT {'user':'ann','pass':'secret','name':'" + name + "'" + moreFields + "}");
+        String user = moreFields.contains("'user'") ? "" : ",'user':'ann'";
+        spoke.say("CONNECT {'pass':'secret','name':'" + name + "'" + user + moreFields + "}");
         info = spoke.readLine();
         return spoke;
     }
@@ -61,33 +65,136 @@ class AcceptedLeafTest {
         return link("edge", "");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "LMSG prices 0, Publish to 'prices'",
+        "LMSG orders.secret 0, Publish to 'orders.secret'",
+        "LS+ orders, Subscription to 'orders'",
+        "LS+ prices.secret q 1, Subscription to 'prices.secret'",
+        "LS+ prices.old.*, Subscription to 'prices.old.*'"
+    })
+    void shouldEndOnlyTheLinkOfASpokeThatIgnoresTheListsInInfo(String line, String violation) throws Exception {
+        startHub(new Permissions(rules("orders.>, !orders.secret"), rules("prices.>, !prices.secret, !prices.old.>"), 0, 0));
+        List<String> received = hub.subscribe(">");
+        ScriptedPeer honest = link("honest", "");
+        ScriptedPeer liar = link("liar", "");
+
+        liar.say(line + (line.startsWith("LMSG") ? "\r\n" : ""), "LMSG orders.late 0", "");
+
+        assertThat(liar.readAll()).endsWith("-ERR 'Permissions Violation for " + violation + "'");
+        honest.publish("orders.new");
+        honest.sync();
+        assertThat(received).containsExactly("orders.new");
+    }
+
     @Test
-    void shouldDropMessagesThatTheUserMayNotPublish() throws Exception {
-        startHub(new Permissions(rules("orders.>, !orders.secret"), SubjectRules.ALL, 0, 0));
+    void shouldDropWhatAnHonestServerSendsBeyondThePermissionsAndKeepItsLink() throws Exception {
+        startHub(new Permissions(rules("orders.*, !orders.secret"), rules("prices"), 1, -1));
         List<String> received = hub.subscribe(">");
         ScriptedPeer spoke = link();
 
-        spoke.publish("prices", "orders.secret", "_GR_.aaaaaa.bbbbbb.orders.secret", "_INBOX.a", "orders.new");
+        spoke.say("LS+ _R_.a.>", "LS+ $GR.*.>", "LS+ _GR_.>", "LS+ prices.*", "LS+ $MQTT.a", "LS- orders");
+        spoke.publish("_GR_.aaaaaa.bbbbbb.orders.secret", "_R_.a.b", "_INBOX.a", "orders.>", "orders.new");
         spoke.sync();
 
-        assertThat(info).contains("'export':{'allow':['orders.>','_GR_.>'],'deny':['orders.secret']}");
+        assertThat(info).contains("'export':{'allow':['orders.*','_GR_.>','_INBOX.>'],'deny':['orders.secret']}");
         assertThat(received).containsExactly("orders.new");
+        assertThat(hub.interestOfLinks()).isEmpty();
+    }
+
+    @Test
+    void shouldExcuseTheForbiddenMessageOfAnOldServerOnlyIfAWildcardMayHaveDrawnIt() throws Exception {
+        startHub(new Permissions(rules("orders.*"), SubjectRules.ALL, 0, 0));
+        hub.subscribe("orders.*");
+        ScriptedPeer liar = link("liar", ",'version':'2.9.24'");
+        liar.publish("imported.orders.new");
+        assertThat(liar.readAll()).last().asString().contains("Permissions Violation");
+
+        List<String> received = hub.subscribe(">");
+        ScriptedPeer honest = link("honest", ",'version':'2.9.24'");
+        honest.publish("imported.orders.new");
+
+        honest.sync();
+        assertThat(received).isEmpty();
+    }
+
+    @Test
+    void shouldNotLetAJetStreamDeliveryShowAForbiddenSubject() throws Exception {
+        startHub(new Permissions(rules("orders.>, _INBOX.>"), SubjectRules.ALL, 0, 0));
+        List<String> received = hub.subscribe("_INBOX.>");
+        ScriptedPeer spoke = link();
+        String ack = "$JS.ACK.s.c.1.2.3.4.5@";
+        String prefix = "_GR_.aaaaaa.bbbbbb.";
+
+        for (String reply : List.of(
+                ack + "admin", prefix + ack + "admin", prefix + prefix + ack + "admin", ack + "orders.a@admin", "$JS.ACK.a@admin")) {
+            spoke.say("LMSG _INBOX.forged " + reply + " 0", "");
+        }
+        spoke.say("LMSG _INBOX.genuine " + ack + "orders.new 0", "");
+        spoke.sync();
+
+        assertThat(received).containsExactly("_INBOX.genuine");
+    }
+
+    @Test
+    void shouldPassOnNeitherTheReplyPrefixOfASpokeNorItsOverlongLines() throws Exception {
+        startHub(Permissions.ALL);
+        ScriptedPeer other = link("other", "");
+        other.say("LS+ a.*");
+        other.sync();
+        ScriptedPeer spoke = link();
+        String overlong = "a." + "x".repeat(10_000);
+
+        spoke.say("LS+ _GR_.>", "LS+ " + overlong, "LMSG " + overlong + " 0", "", "LMSG a.b _GR_.aaaaaa.bbbbbb.orders 0", "");
+
+        assertThat(other.readLine()).isEqualTo("LMSG a.b orders 0");
     }
 
     @Test
     void shouldSendOnlyWhatTheUserMaySubscribeToAndTheSpokeHasNotDenied() throws Exception {
         startHub(new Permissions(SubjectRules.ALL, rules("prices.>, !prices.secret"), 0, 0));
         ScriptedPeer spoke = link("edge", ",'deny_pub':['prices.old']");
-        spoke.say("LS+ orders", "LS+ prices.secret");
-        spoke.sync();
-        assertThat(hub.hasInterest("orders") || hub.hasInterest("prices.secret"))
-                .isFalse();
         spoke.say("LS+ >");
         spoke.sync();
 
         hub.publish("orders", "prices.secret", "prices.old", "_GR_.aaaaaa.bbbbbb.orders", "prices.new");
 
         assertThat(spoke.readLine()).isEqualTo("LMSG prices.new 0");
+    }
+
+    @Test
+    void shouldTellOtherServersOnlyThePermittedPartsOfAWildcard() throws Exception {
+        hub = network.hub(users(
+                user("ann", new Permissions(SubjectRules.ALL, rules("prices.*, news"), 0, 0)), user("bob", Permissions.ALL)));
+        ScriptedPeer other = link("other", ",'user':'bob'");
+        other.sync();
+        ScriptedPeer spoke = link();
+
+        spoke.say("LS+ > q 2", "LS+ news q 1", "LS- > q", "LS- news q");
+        spoke.sync();
+
+        assertThat(other.sync())
+                .containsExactly("LS+ prices.* q 2", "LS+ news q 2", "LS+ news q 3", "LS- prices.* q", "LS+ news q 1", "LS- news q");
+    }
+
+    @Test
+    void shouldPermitAnAnswerOnlyToTheSpokeThatGotTheRequest() throws Exception {
+        startHub(new Permissions(SubjectRules.NONE, SubjectRules.ALL, 1, -1));
+        List<String> answers = hub.subscribe("_INBOX.a");
+        List<ScriptedPeer> members = List.of(link("one", ""), link("two", ""));
+        for (ScriptedPeer member : members) {
+            member.say("LS+ work q 1");
+            member.sync();
+        }
+
+        hub.router().publish(new Message(Subject.of("work"), Subject.of("_INBOX.a"), 0, Unpooled.EMPTY_BUFFER));
+        for (ScriptedPeer member : members) {
+            member.sync();
+            member.publish("_INBOX.a");
+            member.sync();
+        }
+
+        assertThat(answers).hasSize(1);
     }
 
     @Test
@@ -113,7 +220,7 @@ class AcceptedLeafTest {
 
         assertThat(link().sync())
                 .filteredOn(line -> !line.contains("$LDS."))
-                .containsExactlyInAnyOrder("LS+ _INBOX.>", "LS+ orders.new", "LS+ *.old");
+                .containsExactlyInAnyOrder("LS+ _INBOX.>", "LS+ _STAN.acks.>", "LS+ orders.new", "LS+ *.old");
     }
 
     @Test
@@ -203,17 +310,13 @@ class AcceptedLeafTest {
     }
 
     @Test
-    void shouldPassAMarkerOnButNotBackToItsOwnerThroughALiar() throws Exception {
-        startHub(new Permissions(rules("orders"), rules("orders"), 0, 0));
+    void shouldTellASpokeNoMarkerWithWhichItCouldDisconnectAnother() throws Exception {
+        startHub(Permissions.ALL);
         ScriptedPeer honest = link("honest", "");
         honest.say("LS+ $LDS.honest");
-        honest.sync();
-        ScriptedPeer liar = link("liar", "");
-        assertThat(liar.sync()).contains("LS+ $LDS.honest");
+        String own = ScriptedPeer.markerIn(honest.sync());
 
-        liar.say("LS+ $LDS.honest", "LS+ $LDS.liar");
-
-        assertThat(honest.readLine()).isEqualTo("LS+ $LDS.liar");
+        assertThat(link("liar", "").sync()).containsExactly("LS+ " + own);
     }
 
     @Test

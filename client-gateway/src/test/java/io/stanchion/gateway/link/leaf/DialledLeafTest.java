@@ -85,6 +85,7 @@ class DialledLeafTest {
                 "_GR_.aaaaaa.bbbbbb.admin.stop",
                 "_GR_.aaaaaa.bbbbbb._GR_.cccccc.dddddd.admin.stop",
                 "prices");
+        hub.say("LMSG inbox $JS.ACK.s.c.1.2.3.4.5@admin.stop 0", "");
 
         assertThat(hub.sync()).contains("LS+ >").doesNotContain("LS+ admin.stop");
         assertThat(connect).contains("'deny_pub':['admin.>']");

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.security.jwt.AccountSource;
+
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 
 import io.stanchion.gateway.security.Authenticator;
@@ -31,9 +33,15 @@ final class JwtAccount {
 
     /** For our node. */
     Authenticator authenticator() throws JwtException {
+        return authenticator(AccountSource.NONE);
+    }
+
+    Authenticator authenticator(AccountSource resolver) throws JwtException {
         TrustedOperators trusted =
                 TrustedOperators.of(List.of(OperatorJwt.decode(operator.asOperator(""))), "", Set.of());
-        return Authenticator.withJwtVerifier(new JwtAuthenticator(trusted, cache, Clock.systemUTC()), TIMEOUT_MILLIS);
+        JwtAuthenticator verifier = new JwtAuthenticator(trusted, cache, Clock.systemUTC());
+        verifier.fetchFrom(resolver);
+        return Authenticator.withJwtVerifier(verifier, TIMEOUT_MILLIS);
     }
 
     /** Issues the account's JWT, tells our node of it, and returns the configuration for a real server. */

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.link.leaf;
 
+import java.util.stream.Stream;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
@@ -233,6 +236,60 @@ class ReferenceAccessTest {
                 dial(version, "edge:secret@", hub, "deny_exports: [up.local], deny_imports: [down.local]");
 
         assertBounded(hub, network.client(hub.clientPort(), "ann"), network.client(spoke.port()));
+    }
+
+    /** Services, JetStream, mappings and gateways add interest of their own, of which a new link announces some without a check. */
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldNeverTakeARealSpokeForALiar(Version version, @TempDir Path store) throws Exception {
+        Permissions restricted = new Permissions(rules("up.*, sync.*, _INBOX.>"), rules("down.*, sync.*, _INBOX.>"), 0, 0);
+        Authenticator users = users(user("edge", restricted), user("ann", Permissions.ALL));
+        TestLeafNode hub = network.hub(users);
+        String remote = "{ url: \"nats-leaf://edge:secret@127.0.0.1:%d\", account: A }".formatted(hub.leafPort());
+        ReferenceServer spoke = network.referenceSpoke(version, remote, """
+                jetstream { domain: far, store_dir: "%s" }
+                accounts {
+                  A { users: [{ user: a, password: secret }], jetstream: enabled, exports: [{ service: quote }], mappings { old: new }
+                      imports: [{ stream { account: B, subject: "up.*" }, prefix: imported }] }
+                  B { users: [{ user: b, password: secret }], exports: [{ stream: "up.*" }], imports: [{ service { account: A, subject: quote } }] }
+                }
+                no_auth_user: b
+                """.formatted(store));
+        TestClient near = network.client(hub.clientPort(), "ann");
+        TestClient far = network.client(spoke.port(), "a");
+        Subscription all = near.nats().subscribe(">");
+        far.serve("quote");
+        Stream.of(">", "*.*.*", "down.*.*", "secret.>").forEach(far.nats()::subscribe);
+        far.nats().flush(TIMEOUT);
+        TestClient importer = network.client(spoke.port(), "b");
+assertThat(importer.nats().request("quote", null)).succeedsWithin(TIMEOUT);
+        far.syncWith(near);
+
+        hub.changeClients(users(user("ann", Permissions.ALL)));
+        spoke.awaitLog("Authorization Violation");
+        hub.changeClients(users);
+        far.syncWith(near);
+        far.nats().jetStreamManagement().getStreamNames();
+        importer.publish("up.imported");
+        importer.nats().flush(TIMEOUT);
+        far.publish("secret", "old", "up.new");
+        far.syncWith(near);
+
+        assertThat(received(all)).filteredOn(subject -> !subject.matches("(sync|_INBOX)\\..*")).containsExactly("up.new");
+        assertThat(spoke.log()).doesNotContain("Permissions Violation");
+        network.close(); // before the directory is deleted
+    }
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldLetASpokeDetectThatItReachesThisHubOnTwoPaths(Version version) throws Exception {
+        TestLeafNode hub = network.hub(Authenticator.OPEN);
+        String remote = "{ url: \"nats-leaf://127.0.0.1:%d\" }";
+        ReferenceServer middle = network.referenceHub(version, port, "remotes: [" + remote.formatted(hub.leafPort()) + "]", "");
+
+        ReferenceServer bottom = network.referenceSpoke(version, remote.formatted(port) + "\n" + remote.formatted(hub.leafPort()), "");
+
+        await().until(() -> (bottom.log() + middle.log()).contains("Loop detected"));
     }
 
     @ParameterizedTest

@@ -1,5 +1,10 @@
 package io.stanchion.gateway.link.leaf;
 
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
 import static io.stanchion.gateway.link.leaf.LeafNetwork.LOOPBACK;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
@@ -209,6 +214,53 @@ class SpokeLoginTest {
 
         assertThat(client.readAll()).containsExactly(REFUSED);
         assertThat(thief.readAll()).containsExactly(REFUSED);
+    }
+
+    @Test
+    void shouldFetchAnUnknownAccountOnceForEachLogin() throws Exception {
+        JwtAccount account = new JwtAccount();
+        BlockingQueue<CompletableFuture<String>> fetches = new LinkedBlockingQueue<>();
+        hub = network.hub(account.authenticator((key, ip) -> {
+            CompletableFuture<String> fetch = new CompletableFuture<>();
+            fetches.add(fetch);
+            return fetch;
+        }));
+        String jwt = account.userJwt("", "");
+
+        ScriptedPeer failed = connect("a", account, jwt);
+        fetches.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).complete("the account server is down");
+        ScriptedPeer stillUnknown = connect("b", account, jwt);
+        fetches.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).complete("");
+        assertThat(failed.readAll()).containsExactly(REFUSED);
+        assertThat(stillUnknown.readAll()).containsExactly(REFUSED);
+
+        ScriptedPeer spoke = connect("c", account, jwt);
+        spoke.say("LS+ early");
+        CompletableFuture<String> fetch = fetches.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        account.issue(-1, false);
+        fetch.complete("");
+
+        linked(spoke);
+        assertThat(hub.interestOfLinks()).containsExactly("early");
+        assertThat(fetches).isEmpty();
+    }
+
+    @Test
+    @Soak
+    void shouldNotCountTheFetchOfAnAccountAgainstTheLoginTimeout() throws Exception {
+        JwtAccount account = new JwtAccount();
+        CompletableFuture<String> fetch = new CompletableFuture<>();
+        Listener port = new Listener(LOOPBACK, -1, "", false, TlsSettings.OFF, "", new Authorization(List.of(), "", 3_000));
+        hub = network.node("hub", account.authenticator((key, ip) -> fetch), config(port));
+        String jwt = account.userJwt("", "");
+        ScriptedPeer spoke = connect("a", account, jwt);
+
+        ScriptedPeer silent = network.add(ScriptedPeer.dial(hub.leafPort()));
+        assertThat(silent.readAll()).endsWith("-ERR 'Authentication Timeout'");
+        account.issue(-1, false);
+        fetch.complete("");
+
+        linked(spoke);
     }
 
     @Test

@@ -77,6 +77,14 @@ final class TestLeafNode implements AutoCloseable {
                 .toList();
     }
 
+    /** What the other servers have announced, and this node has taken. */
+    List<String> interestOfLinks() {
+        return context.links().statuses(LinkProtocol.LEAF).stream()
+                .flatMap(link -> link.accounts().stream())
+                .flatMap(account -> account.patterns().get().stream())
+                .toList();
+    }
+
     void changeClients(Authenticator clients) throws IOException {
         server.reconfigure(gateway.toBuilder().authenticator(clients).build());
     }

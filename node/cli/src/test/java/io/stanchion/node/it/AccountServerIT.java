@@ -1,5 +1,10 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.ReferenceServer.Version;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -86,6 +91,31 @@ class AccountServerIT {
                 }
 
                 await().until(() -> answerToLogin(cluster, orders), "PONG"::equals);
+            }
+        }
+    }
+
+    @Test
+    @Soak
+    void shouldFetchTheAccountOfALeafNodeAtItsLogin(@TempDir Path directory) throws Exception {
+        TestOperator operator = new TestOperator();
+        int port = LoopbackPorts.free(1);
+        try (TestAccountServer server = new TestAccountServer();
+                TestCluster cluster = TestCluster.startWith("""
+                        operator: %s
+                        resolver: URL(%s)
+                        leafnodes { listen: "127.0.0.1:%d" }
+                        """.formatted(operator.operatorJwt(""), server.url(), port), 1)) {
+            for (Version version : Version.values()) {
+                TestOperator shop = operator.withNewAccount();
+                server.put(shop.accountId(), shop.accountJwt());
+                String remote = "leafnodes { remotes: [{ url: \"nats-leaf://127.0.0.1:%d\", credentials: \"%s\" }] }"
+                        .formatted(port, Files.write(directory.resolve(version + ".creds"), shop.credentials()));
+
+                try (ReferenceServer spoke = ReferenceServer.start(version, version.name(), remote)) {
+                    await().until(() -> cluster.nodes().get(0).page("/leafz").toString().contains(shop.accountId()));
+                    assertThat(spoke.log()).doesNotContain("Authorization Violation");
+                }
             }
         }
     }
