@@ -17,8 +17,22 @@ final class ClusterDelivery {
                 taken |= local.deliver(message);
             }
         }
-        if (interests.groups().length > 0) {
-            return deliverToGroups(message, interests) || taken;
+        PeerFanOut copies = null; // most messages need none
+        for (GroupInterest group : interests.groups()) {
+            LocalInterestList members = group.members();
+            int position = group.destinations() == 1 ? 0 : ThreadLocalRandom.current().nextInt(group.destinations());
+            if (offer(message, members, position, members.size())) {
+                taken = true;
+            } else if (group.hasPeers()) { // a peer always accepts, so no member after the first peer is tried
+                copies = copies == null ? new PeerFanOut(interests.peers()) : copies;
+                copies.add(group.peerAt(Math.max(position, members.size())), group.name());
+            } else {
+                taken |= offer(message, members, 0, position);
+            }
+        }
+        if (copies != null) {
+            copies.forward(message);
+            return true;
         }
         for (Peer peer : interests.peers()) {
             peer.forward(message, List.of(), Origin.LOCAL);
@@ -27,29 +41,9 @@ final class ClusterDelivery {
         return taken;
     }
 
-    private static boolean deliverToGroups(Message message, Interests interests) {
-        PeerFanOut copies = new PeerFanOut(interests.peers());
-        boolean taken = false;
-        for (GroupInterest group : interests.groups()) {
-            taken |= deliverToGroup(message, group, copies);
-        }
-        return copies.forward(message) || taken;
-    }
-
-    /** Tries members until one accepts. A peer always accepts, so no member after the first peer is tried. */
-    private static boolean deliverToGroup(Message message, GroupInterest group, PeerFanOut copies) {
-        LocalInterestList members = group.members();
-        int position = ThreadLocalRandom.current().nextInt(group.destinations());
-        for (int i = position; i < members.size(); i++) {
-            if (members.get(i).deliver(message)) {
-                return true;
-            }
-        }
-        if (group.hasPeers()) {
-            copies.add(group.peerAt(Math.max(position, members.size())), group.name());
-            return true;
-        }
-        for (int i = 0; i < position; i++) {
+    /** Tries members until one accepts. */
+    private static boolean offer(Message message, LocalInterestList members, int from, int to) {
+        for (int i = from; i < to; i++) {
             if (members.get(i).deliver(message)) {
                 return true;
             }

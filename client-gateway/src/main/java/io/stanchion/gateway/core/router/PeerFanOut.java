@@ -31,11 +31,9 @@ final class PeerFanOut {
         groupsOfPeers.get(index).add(group);
     }
 
-    /** Returns whether there was any peer to forward to. */
-    boolean forward(Message message) {
+    void forward(Message message) {
         for (int i = 0; i < peers.length; i++) {
             peers[i].forward(message, i < groupsOfPeers.size() ? groupsOfPeers.get(i) : List.of(), Origin.LOCAL);
         }
-        return peers.length > 0;
     }
 }
