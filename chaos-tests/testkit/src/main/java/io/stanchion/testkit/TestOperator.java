@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** An operator with an account and a user, whose JWTs are made by the Java client of NATS. */
 public final class TestOperator {
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final String NO_LIMITS = "\"limits\":{\"subs\":-1,\"payload\":-1,\"conn\":-1}";
+    private static final String NO_LIMITS = "\"limits\":{\"subs\":-1,\"payload\":-1,\"conn\":-1,\"leaf\":-1}";
 
     private final NKey operator;
     private final NKey account;

@@ -1,7 +1,5 @@
 package io.stanchion.gateway.link;
 
-import java.util.function.Consumer;
-
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
@@ -16,6 +14,7 @@ import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.proto.Login;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

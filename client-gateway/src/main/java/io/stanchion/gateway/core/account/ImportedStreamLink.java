@@ -1,15 +1,13 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.forwarding.LoopMarker;
-import io.stanchion.gateway.core.memory.ShrinkingMap;
-
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.core.forwarding.LinkPeer;
+import io.stanchion.gateway.core.forwarding.LoopMarker;
+import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.proto.Login;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.core.forwarding;
 
-import java.util.function.BiConsumer;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.core.Subject;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of queue groups, by the name of the group. Immutable; null is the empty tree. A link may announce thousands of groups for
@@ -42,7 +42,8 @@ final class GroupTree {
         return with(tree, name, members, name.hashCode());
     }
 
-    private static @Nullable GroupTree with(@Nullable GroupTree node, Subject name, List<LinkInterest> members, int bits) {
+    private static @Nullable GroupTree with(
+            @Nullable GroupTree node, Subject name, List<LinkInterest> members, int bits) {
         if (node == null) {
             return members.isEmpty() ? null : new GroupTree(name, members, null, null);
         }

@@ -1,9 +1,8 @@
 package io.stanchion.gateway.core.forwarding;
 
-import java.util.List;
-
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import java.util.List;
 
 /**
  * A message that a JetStream behind a link delivers. Between servers its subject is the consumer's inbox, and the subject under which it
@@ -44,7 +43,9 @@ public final class JetStreamDelivery {
             return List.of();
         }
         int first = separator(reply);
-        return first < 0 || first == last ? List.of(after(reply, last)) : List.of(after(reply, first), after(reply, last));
+        return first < 0 || first == last
+                ? List.of(after(reply, last))
+                : List.of(after(reply, first), after(reply, last));
     }
 
     /** The index of the {@code @} before the stored subject; -1 if there is none. */

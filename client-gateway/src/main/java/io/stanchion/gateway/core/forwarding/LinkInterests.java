@@ -1,14 +1,14 @@
 package io.stanchion.gateway.core.forwarding;
 
+import io.stanchion.gateway.core.Subject;
 import java.util.ArrayList;
-import java.util.function.BiConsumer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import io.stanchion.gateway.core.Subject;
+import org.jspecify.annotations.Nullable;
 
 /** What links have announced for one pattern, or for all patterns that match one subject. Immutable; the lists are never written to. */
 public final class LinkInterests {
@@ -79,7 +79,9 @@ public final class LinkInterests {
         if (changed.weight() > 0) {
             members.add(endOfHop(members, changed.next()), changed);
         }
-        return name == null ? of(List.copyOf(members), groups) : of(plain, GroupTree.with(groups, name, List.copyOf(members)));
+        return name == null
+                ? of(List.copyOf(members), groups)
+                : of(plain, GroupTree.with(groups, name, List.copyOf(members)));
     }
 
     /** The index after the last entry with this next hop; the end of the list if there is none. */
@@ -98,7 +100,8 @@ public final class LinkInterests {
             return this;
         }
         List<LinkInterest> all = entries().toList();
-        List<LinkInterest> others = all.stream().filter(each -> !each.next().equals(next)).toList();
+        List<LinkInterest> others =
+                all.stream().filter(each -> !each.next().equals(next)).toList();
         return others.size() == all.size() ? this : indexed(others);
     }
 

@@ -3,8 +3,8 @@ package io.stanchion.gateway.core.forwarding;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sums of what links have announced for one pattern and queue group. Thousands of leaf nodes may be in one group, and each of them is

@@ -20,7 +20,8 @@ final class ClusterDelivery {
         PeerFanOut copies = null; // most messages need none
         for (GroupInterest group : interests.groups()) {
             LocalInterestList members = group.members();
-            int position = group.destinations() == 1 ? 0 : ThreadLocalRandom.current().nextInt(group.destinations());
+            int position =
+                    group.destinations() == 1 ? 0 : ThreadLocalRandom.current().nextInt(group.destinations());
             if (offer(message, members, position, members.size())) {
                 taken = true;
             } else if (group.hasPeers()) { // a peer always accepts, so no member after the first peer is tried

@@ -1,14 +1,12 @@
 package io.stanchion.gateway.core.router;
 
-import java.util.function.Function;
-import io.stanchion.gateway.core.forwarding.LinkInterests;
-
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.gateway.core.forwarding.LinkInterests;
 import io.stanchion.proto.Recipient;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the subscriber of an inbox, for {@link Router#destination}. Clients of this cluster come before subscribers behind links. */
@@ -66,7 +64,9 @@ final class Destinations {
     }
 
     private static @Nullable LinkInterest firstLinked(
-            List<Interests> patterns, Function<LinkInterests, List<LinkInterest>> candidates, @Nullable Recipient recipient) {
+            List<Interests> patterns,
+            Function<LinkInterests, List<LinkInterest>> candidates,
+            @Nullable Recipient recipient) {
         for (Interests interests : patterns) {
             for (LinkInterest each : candidates.apply(interests.links())) {
                 if (each.receivesFor(recipient)) {

@@ -1,17 +1,14 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.forwarding.LinkWeights;
-
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
 import io.stanchion.gateway.core.forwarding.LinkInterests;
+import io.stanchion.gateway.core.forwarding.LinkWeights;
 import io.stanchion.gateway.core.forwarding.NextHop;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The subscribers of one pattern, or of all patterns that match one subject. Immutable; the arrays are never written to. */

@@ -44,8 +44,8 @@ final class InterestsBuilder {
         for (Interests interests : all) {
             plain = plain.and(interests.plain());
             if (!interests.links().isEmpty()) {
-links.add(interests.links());
-}
+                links.add(interests.links());
+            }
             for (Peer peer : interests.peers()) {
                 if (!peers.contains(peer)) {
                     peers.add(peer);
@@ -56,6 +56,9 @@ links.add(interests.links());
             }
         }
         return new Interests(
-                plain, peers.toArray(Interests.NO_PEERS), groups.values().toArray(Interests.NO_GROUPS), LinkInterests.merge(links));
+                plain,
+                peers.toArray(Interests.NO_PEERS),
+                groups.values().toArray(Interests.NO_GROUPS),
+                LinkInterests.merge(links));
     }
 }

@@ -1,8 +1,5 @@
 package io.stanchion.gateway.core.router;
 
-import java.nio.file.Path;
-import io.stanchion.gateway.core.memory.ShrinkingMap;
-
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
@@ -16,7 +13,9 @@ import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.core.forwarding.ServiceMode;
+import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.proto.Login;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -50,7 +50,13 @@ final class AcceptedLeaf implements Dialect {
     private AccountRules.Limits limits = AccountRules.Limits.NONE;
     private List<String> sentUrls = List.of();
 
-    private record Established(SpokeHello hello, Account account, AcceptedRules rules, LeafTraffic traffic, SpokeInterest interest, ServedLink served) {}
+    private record Established(
+            SpokeHello hello,
+            Account account,
+            AcceptedRules rules,
+            LeafTraffic traffic,
+            SpokeInterest interest,
+            ServedLink served) {}
 
     AcceptedLeaf(LinkContext context, Link link, LeafPort port) {
         this.context = context;
@@ -136,7 +142,8 @@ final class AcceptedLeaf implements Dialect {
                 .put("connect_info", true)
                 .putRules("import", rules.advertised().imports())
                 .putRules("export", rules.advertised().exports()));
-        LeafTraffic traffic = new LeafTraffic(context, link, account, hello.cluster(), rules, port.loopDetector(account.name()));
+        LeafTraffic traffic =
+                new LeafTraffic(context, link, account, hello.cluster(), rules, port.loopDetector(account.name()));
         traffic.binding().beforeEachSend(rules::onSending);
         SpokeInterest interest = new SpokeInterest(link, rules, traffic.binding()::onInterest);
         ServedLink served = context.serving().open(link, Hop.LEAF, hello.cluster(), hello.name());
@@ -198,7 +205,8 @@ final class AcceptedLeaf implements Dialect {
         Established present = Objects.requireNonNull(established);
         if (frame.contentLength() > limits.payloadMaxBytes()) {
             present.traffic.logDropped("Maximum Payload Violation", frame.subject());
-        } else if (!present.traffic.tryDeliver(frame) && present.rules.advertised().isViolatedByMessage(frame.subject())) {
+        } else if (!present.traffic.tryDeliver(frame)
+                && present.rules.advertised().isViolatedByMessage(frame.subject())) {
             onForbiddenMessage(present, frame.subject());
         }
     }

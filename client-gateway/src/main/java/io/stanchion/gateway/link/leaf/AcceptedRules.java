@@ -1,8 +1,5 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.forwarding.LoopMarker;
-import java.util.stream.Stream;
-
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.access.ClientAuthorizer;
 import io.stanchion.gateway.core.Message;
@@ -10,6 +7,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.forwarding.LoopMarker;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.SubjectMatch;
@@ -17,6 +15,7 @@ import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,8 +150,11 @@ final class AcceptedRules implements LeafRules {
         if (ReplyPrefix.isReserved(pattern) || LeafSubjects.anyCovers(deniedBySpoke, pattern)) {
             return List.of();
         }
-        boolean isStreamingInbox = authorizer.isForStreamingOnly(pattern, group) && authorizer.maySubscribe(pattern, group);
-        return isStreamingInbox ? List.of(pattern) : LeafSubjects.permittedParts(permissions.subscribe(), pattern, group);
+        boolean isStreamingInbox =
+                authorizer.isForStreamingOnly(pattern, group) && authorizer.maySubscribe(pattern, group);
+        return isStreamingInbox
+                ? List.of(pattern)
+                : LeafSubjects.permittedParts(permissions.subscribe(), pattern, group);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.link.leaf;
 
-import java.util.List;
-import io.stanchion.gateway.core.forwarding.LoopMarker;
-import java.util.stream.Stream;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.forwarding.LoopMarker;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The lists that a spoke gets in INFO, and by which it filters. They are wider than the permissions of its user. A spoke that exceeds even
@@ -25,7 +25,8 @@ record AdvertisedPermissions(SubjectRules exports, SubjectRules imports) {
 
     /** A nats-server also announces some wildcards that overlap no allowed subject. */
     boolean isViolatedByInterest(Subject pattern) {
-        return isFiltered(pattern) && ((pattern.isLiteral() && !allows(imports, pattern)) || imports.denies(pattern, null));
+        return isFiltered(pattern)
+                && ((pattern.isLiteral() && !allows(imports, pattern)) || imports.denies(pattern, null));
     }
 
     /** Whether a pattern matches some subject that the spoke may not publish. */

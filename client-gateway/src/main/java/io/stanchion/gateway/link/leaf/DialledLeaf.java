@@ -144,12 +144,12 @@ final class DialledLeaf implements Dialect {
         discover(info);
         Account account = context.accounts().named(remote.account());
         DialledRules rules = new DialledRules(account, remote, hubImports, hubExports);
-LeafTraffic traffic = new LeafTraffic(context, link, account, "", rules, loops);
+        LeafTraffic traffic = new LeafTraffic(context, link, account, "", rules, loops);
         // Not named by its URLs, which may differ between our nodes.
         // Under two names, two nodes would store each publish.
         ServedLink served = context.serving().open(link, Hop.HUB, remote.account(), identity.serverName());
-established = new Established(rules, traffic, served);
-traffic.start(served);
+        established = new Established(rules, traffic, served);
+        traffic.start(served);
         hub.onEstablished();
     }
 

@@ -1,11 +1,10 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.forwarding.LoopMarker;
-
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubjectRules.Entry;
+import io.stanchion.gateway.core.forwarding.LoopMarker;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import java.util.List;
 import java.util.stream.Stream;

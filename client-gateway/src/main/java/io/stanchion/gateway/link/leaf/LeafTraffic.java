@@ -1,22 +1,21 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
-import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.status.LinkIdentity;
-import io.stanchion.gateway.wire.NatsWriter;
-
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkBinding;
+import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.serving.ServedLink;
+import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
+import io.stanchion.gateway.wire.NatsWriter;
 import org.jspecify.annotations.Nullable;
 
 /** The interest and the messages of an established leaf link, which are the same for a hub and a spoke. Owned by the link's event loop. */
@@ -35,7 +34,8 @@ final class LeafTraffic {
     private int drops;
 
     /** @param spokeCluster the cluster of the other server if it is the spoke; otherwise empty */
-    LeafTraffic(LinkContext context, Link link, Account account, String spokeCluster, LeafRules rules, LoopDetector loops) {
+    LeafTraffic(
+            LinkContext context, Link link, Account account, String spokeCluster, LeafRules rules, LoopDetector loops) {
         this.context = context;
         this.link = link;
         this.rules = rules;
@@ -97,7 +97,8 @@ final class LeafTraffic {
     boolean tryDeliver(MessageFrame frame) {
         SubjectMatch match = binding.match(ReplyPrefix.strip(frame.subject()));
         boolean isRouted = ReplyPrefix.isIn(frame.subject());
-        // A second prefix would hide the subject. And behind a prefix, a streaming request would not reach the service that checks it.
+        // A second prefix would hide the subject. And behind a prefix, a streaming request would not reach the service
+        // that checks it.
         if ((isRouted && (ReplyPrefix.isIn(match.subject()) || match.reachesService()))
                 || LeafSubjects.isLocal(match.subject())
                 || !rules.takesMessage(match)) {
@@ -105,8 +106,10 @@ final class LeafTraffic {
         }
         Subject reply = frame.reply();
         if (checkLength(frame.subject(), reply) && (reply == null || checkReply(ReplyPrefix.strip(reply)))) {
-            // Other servers would remember the prefix of a spoke, and divert what their clients publish to the reply subject.
-            binding.deliver(frame, frame.subject(), reply == null || link.isDialled() ? reply : ReplyPrefix.strip(reply));
+            // Other servers would remember the prefix of a spoke, and divert what their clients publish to the reply
+            // subject.
+            binding.deliver(
+                    frame, frame.subject(), reply == null || link.isDialled() ? reply : ReplyPrefix.strip(reply));
         }
         return true;
     }
@@ -119,7 +122,9 @@ final class LeafTraffic {
         }
         for (Subject shown : JetStreamDelivery.shownSubjects(reply)) {
             if (!rules.permissions().publish().permits(shown)) {
-                logDropped("Publish Violation by a JetStream delivery; permit the subjects of the stream on this link", shown);
+                logDropped(
+                        "Publish Violation by a JetStream delivery; permit the subjects of the stream on this link",
+                        shown);
                 return false;
             }
         }

@@ -1,9 +1,8 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.forwarding.LoopMarker;
-
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.LoopMarker;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
@@ -32,7 +31,8 @@ final class LoopDetector {
     LoopDetector(String cluster, String node, String account) {
         this.account = account;
         byte[] name = (cluster + "\n" + account).getBytes(StandardCharsets.UTF_8);
-        String prefix = LoopMarker.PREFIX + UUID.nameUUIDFromBytes(name).toString().replace("-", "");
+        String prefix =
+                LoopMarker.PREFIX + UUID.nameUUIDFromBytes(name).toString().replace("-", "");
         this.clusterPrefix = Subject.of(prefix);
         this.marker = Subject.of(prefix + node);
     }

@@ -18,7 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param deniedImports the spoke's {@code deny_imports}
  * @param checksExportedSubjects whether it may be a nats-server that applies our lists to the original subject of an imported stream
  */
-record SpokeHello(String serverId, String name, String cluster, String remoteAccount, List<Subject> deniedImports, boolean checksExportedSubjects) {
+record SpokeHello(
+        String serverId,
+        String name,
+        String cluster,
+        String remoteAccount,
+        List<Subject> deniedImports,
+        boolean checksExportedSubjects) {
     // A spoke recognises these errors by their words, and waits longer before it dials again.
     static final String SAME_CLUSTER = "remote leafnode has same cluster name";
     static final String MINIMUM_VERSION = "connection rejected since minimum version required is";
@@ -45,7 +51,7 @@ record SpokeHello(String serverId, String name, String cluster, String remoteAcc
                         .map(Subject::of)
                         .filter(Subject::isPattern)
                         .toList(),
-version[0] == 2 && version[1] < 15);
+                version[0] == 2 && version[1] < 15);
     }
 
     /**

@@ -1,14 +1,14 @@
 package io.stanchion.gateway.link.leaf;
 
-import java.util.function.Consumer;
-import io.stanchion.gateway.link.wire.InterestLine;
-import io.stanchion.gateway.link.Link;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.gateway.core.memory.ShrinkingMap;
+import io.stanchion.gateway.link.Link;
+import io.stanchion.gateway.link.wire.InterestLine;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import io.stanchion.gateway.core.memory.ShrinkingMap;
-import io.stanchion.gateway.core.Subject;
 
 /**
  * What a spoke has announced, reduced to the patterns that its user may subscribe to. A wider pattern must not reach the router: other

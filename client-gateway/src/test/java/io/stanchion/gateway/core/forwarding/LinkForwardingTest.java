@@ -1,8 +1,5 @@
 package io.stanchion.gateway.core.forwarding;
 
-import java.util.stream.IntStream;
-import java.util.Map;
-
 import static io.stanchion.gateway.core.forwarding.RecordingLink.message;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,6 +23,8 @@ import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -163,7 +162,9 @@ class LinkForwardingTest {
         publish("jobs", 1);
 
         for (int i = 0; i < leaves.size(); i++) {
-            assertThat(leaves.get(i).sent).singleElement().isIn("jobs [a%1$d, b%1$d]".formatted(i), "jobs [b%1$d, a%1$d]".formatted(i));
+            assertThat(leaves.get(i).sent)
+                    .singleElement()
+                    .isIn("jobs [a%1$d, b%1$d]".formatted(i), "jobs [b%1$d, a%1$d]".formatted(i));
         }
     }
 

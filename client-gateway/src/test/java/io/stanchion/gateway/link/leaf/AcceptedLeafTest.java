@@ -1,8 +1,5 @@
 package io.stanchion.gateway.link.leaf;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.rules;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
@@ -31,6 +28,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What crosses the link of a spoke, whether it keeps to what it is told or not. */
 class AcceptedLeafTest {
@@ -74,7 +73,8 @@ class AcceptedLeafTest {
         "LS+ prices.old.*, Subscription to 'prices.old.*'"
     })
     void shouldEndOnlyTheLinkOfASpokeThatIgnoresTheListsInInfo(String line, String violation) throws Exception {
-        startHub(new Permissions(rules("orders.>, !orders.secret"), rules("prices.>, !prices.secret, !prices.old.>"), 0, 0));
+        startHub(new Permissions(
+                rules("orders.>, !orders.secret"), rules("prices.>, !prices.secret, !prices.old.>"), 0, 0));
         List<String> received = hub.subscribe(">");
         ScriptedPeer honest = link("honest", "");
         ScriptedPeer liar = link("liar", "");
@@ -127,7 +127,11 @@ class AcceptedLeafTest {
         String prefix = "_GR_.aaaaaa.bbbbbb.";
 
         for (String reply : List.of(
-                ack + "admin", prefix + ack + "admin", prefix + prefix + ack + "admin", ack + "orders.a@admin", "$JS.ACK.a@admin")) {
+                ack + "admin",
+                prefix + ack + "admin",
+                prefix + prefix + ack + "admin",
+                ack + "orders.a@admin",
+                "$JS.ACK.a@admin")) {
             spoke.say("LMSG _INBOX.forged " + reply + " 0", "");
         }
         spoke.say("LMSG _INBOX.genuine " + ack + "orders.new 0", "");
@@ -145,7 +149,13 @@ class AcceptedLeafTest {
         ScriptedPeer spoke = link();
         String overlong = "a." + "x".repeat(10_000);
 
-        spoke.say("LS+ _GR_.>", "LS+ " + overlong, "LMSG " + overlong + " 0", "", "LMSG a.b _GR_.aaaaaa.bbbbbb.orders 0", "");
+        spoke.say(
+                "LS+ _GR_.>",
+                "LS+ " + overlong,
+                "LMSG " + overlong + " 0",
+                "",
+                "LMSG a.b _GR_.aaaaaa.bbbbbb.orders 0",
+                "");
 
         assertThat(other.readLine()).isEqualTo("LMSG a.b orders 0");
     }
@@ -165,7 +175,8 @@ class AcceptedLeafTest {
     @Test
     void shouldTellOtherServersOnlyThePermittedPartsOfAWildcard() throws Exception {
         hub = network.hub(users(
-                user("ann", new Permissions(SubjectRules.ALL, rules("prices.*, news"), 0, 0)), user("bob", Permissions.ALL)));
+                user("ann", new Permissions(SubjectRules.ALL, rules("prices.*, news"), 0, 0)),
+                user("bob", Permissions.ALL)));
         ScriptedPeer other = link("other", ",'user':'bob'");
         other.sync();
         ScriptedPeer spoke = link();
@@ -174,7 +185,13 @@ class AcceptedLeafTest {
         spoke.sync();
 
         assertThat(other.sync())
-                .containsExactly("LS+ prices.* q 2", "LS+ news q 2", "LS+ news q 3", "LS- prices.* q", "LS+ news q 1", "LS- news q");
+                .containsExactly(
+                        "LS+ prices.* q 2",
+                        "LS+ news q 2",
+                        "LS+ news q 3",
+                        "LS- prices.* q",
+                        "LS+ news q 1",
+                        "LS- news q");
     }
 
     @Test

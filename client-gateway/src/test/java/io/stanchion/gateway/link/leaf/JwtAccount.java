@@ -1,13 +1,12 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.security.jwt.AccountSource;
-
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
+import io.stanchion.gateway.security.jwt.AccountSource;
 import io.stanchion.gateway.security.jwt.Issuer;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.security.jwt.OperatorJwt;

@@ -1,8 +1,5 @@
 package io.stanchion.gateway.link.leaf;
 
-import java.util.stream.Stream;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
@@ -11,6 +8,7 @@ import static io.stanchion.gateway.link.leaf.LeafNetwork.subjects;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.users;
 import static io.stanchion.gateway.link.leaf.TestClient.received;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -40,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -242,7 +241,8 @@ class ReferenceAccessTest {
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldNeverTakeARealSpokeForALiar(Version version, @TempDir Path store) throws Exception {
-        Permissions restricted = new Permissions(rules("up.*, sync.*, _INBOX.>"), rules("down.*, sync.*, _INBOX.>"), 0, 0);
+        Permissions restricted =
+                new Permissions(rules("up.*, sync.*, _INBOX.>"), rules("down.*, sync.*, _INBOX.>"), 0, 0);
         Authenticator users = users(user("edge", restricted), user("ann", Permissions.ALL));
         TestLeafNode hub = network.hub(users);
         String remote = "{ url: \"nats-leaf://edge:secret@127.0.0.1:%d\", account: A }".formatted(hub.leafPort());
@@ -262,7 +262,7 @@ class ReferenceAccessTest {
         Stream.of(">", "*.*.*", "down.*.*", "secret.>").forEach(far.nats()::subscribe);
         far.nats().flush(TIMEOUT);
         TestClient importer = network.client(spoke.port(), "b");
-assertThat(importer.nats().request("quote", null)).succeedsWithin(TIMEOUT);
+        assertThat(importer.nats().request("quote", null)).succeedsWithin(TIMEOUT);
         far.syncWith(near);
 
         hub.changeClients(users(user("ann", Permissions.ALL)));
@@ -275,7 +275,9 @@ assertThat(importer.nats().request("quote", null)).succeedsWithin(TIMEOUT);
         far.publish("secret", "old", "up.new");
         far.syncWith(near);
 
-        assertThat(received(all)).filteredOn(subject -> !subject.matches("(sync|_INBOX)\\..*")).containsExactly("up.new");
+        assertThat(received(all))
+                .filteredOn(subject -> !subject.matches("(sync|_INBOX)\\..*"))
+                .containsExactly("up.new");
         assertThat(spoke.log()).doesNotContain("Permissions Violation");
         network.close(); // before the directory is deleted
     }
@@ -285,9 +287,11 @@ assertThat(importer.nats().request("quote", null)).succeedsWithin(TIMEOUT);
     void shouldLetASpokeDetectThatItReachesThisHubOnTwoPaths(Version version) throws Exception {
         TestLeafNode hub = network.hub(Authenticator.OPEN);
         String remote = "{ url: \"nats-leaf://127.0.0.1:%d\" }";
-        ReferenceServer middle = network.referenceHub(version, port, "remotes: [" + remote.formatted(hub.leafPort()) + "]", "");
+        ReferenceServer middle =
+                network.referenceHub(version, port, "remotes: [" + remote.formatted(hub.leafPort()) + "]", "");
 
-        ReferenceServer bottom = network.referenceSpoke(version, remote.formatted(port) + "\n" + remote.formatted(hub.leafPort()), "");
+        ReferenceServer bottom =
+                network.referenceSpoke(version, remote.formatted(port) + "\n" + remote.formatted(hub.leafPort()), "");
 
         await().until(() -> (bottom.log() + middle.log()).contains("Loop detected"));
     }

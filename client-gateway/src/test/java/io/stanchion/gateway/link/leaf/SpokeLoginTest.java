@@ -1,10 +1,5 @@
 package io.stanchion.gateway.link.leaf;
 
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-
 import static io.stanchion.gateway.link.leaf.LeafNetwork.LOOPBACK;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
@@ -31,6 +26,10 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -250,7 +249,8 @@ class SpokeLoginTest {
     void shouldNotCountTheFetchOfAnAccountAgainstTheLoginTimeout() throws Exception {
         JwtAccount account = new JwtAccount();
         CompletableFuture<String> fetch = new CompletableFuture<>();
-        Listener port = new Listener(LOOPBACK, -1, "", false, TlsSettings.OFF, "", new Authorization(List.of(), "", 3_000));
+        Listener port =
+                new Listener(LOOPBACK, -1, "", false, TlsSettings.OFF, "", new Authorization(List.of(), "", 3_000));
         hub = network.node("hub", account.authenticator((key, ip) -> fetch), config(port));
         String jwt = account.userJwt("", "");
         ScriptedPeer spoke = connect("a", account, jwt);

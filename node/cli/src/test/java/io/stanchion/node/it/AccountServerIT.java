@@ -1,10 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.ReferenceServer;
-import io.stanchion.testkit.Soak;
-import io.stanchion.testkit.ReferenceServer.Version;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +8,10 @@ import io.nats.client.Nats;
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.node.config.AccountServerConfig;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Soak;
 import io.stanchion.testkit.TestAccountServer;
 import io.stanchion.testkit.TestOperator;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +100,8 @@ class AccountServerIT {
         TestOperator operator = new TestOperator();
         int port = LoopbackPorts.free(1);
         try (TestAccountServer server = new TestAccountServer();
-                TestCluster cluster = TestCluster.startWith("""
+                TestCluster cluster =
+                        TestCluster.startWith("""
                         operator: %s
                         resolver: URL(%s)
                         leafnodes { listen: "127.0.0.1:%d" }
@@ -113,7 +113,8 @@ class AccountServerIT {
                         .formatted(port, Files.write(directory.resolve(version + ".creds"), shop.credentials()));
 
                 try (ReferenceServer spoke = ReferenceServer.start(version, version.name(), remote)) {
-                    await().until(() -> cluster.nodes().get(0).page("/leafz").toString().contains(shop.accountId()));
+                    await().until(() ->
+                            cluster.nodes().get(0).page("/leafz").toString().contains(shop.accountId()));
                     assertThat(spoke.log()).doesNotContain("Authorization Violation");
                 }
             }
