@@ -20,6 +20,7 @@ public final class LinkWeights {
     /** For the links of this node only. */
     private final Map<Long, long[]> byLink = new HashMap<>();
 
+    @SuppressWarnings("EnumOrdinal") // an index of HOPS
     private LinkWeights(List<LinkInterest> members) {
         for (LinkInterest each : members) {
             Origin origin = each.origin();
