@@ -65,7 +65,8 @@ class RollingUpgradeIT {
         @Advice.OnMethodExit
         @SuppressWarnings("UnusedVariable") // what is assigned to it is returned
         static void exit(@Advice.Return(readOnly = false) List<String> versions) {
-            versions = List.of("0.1.0", "9.0.0");
+            versions = new ArrayList<>(versions);
+ versions.add("9.0.0");
         }
     }
 
@@ -76,7 +77,7 @@ class RollingUpgradeIT {
         @Advice.OnMethodExit
         @SuppressWarnings("UnusedVariable") // as above
         static void exit(@Advice.Return(readOnly = false) Map<CommandCase, Integer> commands) {
-            commands = Map.of(CommandCase.SET_CHANNEL_LIMITS, 2);
+            commands = Map.of(CommandCase.SET_CHANNEL_LIMITS, FeatureLevel.known());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model;
 
+import io.stanchion.raftsm.model.version.LogOrigin;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.model.limits.PatternLimits;
@@ -19,7 +20,7 @@ final class MachineHeader extends StoredRow {
     static final ByteString KEY = ByteString.copyFromUtf8("machine");
 
     long clockNanos;
-    long originNanos;
+    LogOrigin origin = LogOrigin.NONE;
     long nextChannel = 1;
     long nextSubscription = 1;
     long nextSession = 1;
@@ -57,7 +58,7 @@ final class MachineHeader extends StoredRow {
 
     void restore(MachineRecord stored) {
         clockNanos = stored.getClockNanos();
-        originNanos = stored.getOriginNanos();
+        origin = new LogOrigin(stored.getOriginNanos(), stored.getRestoredNanos());
         nextChannel = stored.getNextChannel();
         nextSubscription = stored.getNextSubscription();
         nextSession = stored.getNextSession();
@@ -73,6 +74,19 @@ final class MachineHeader extends StoredRow {
         isImportAwaited = stored.getImportAwaited();
         hasImportEnded = stored.getImportEnded();
         raise(stored.getFeatureLevel(), stored.getFeatureVersion());
+    }
+
+    void setClock(long nowNanos) {
+        if (nowNanos != clockNanos) {
+            origin = clockNanos == 0 ? new LogOrigin(nowNanos, origin.restoredNanos()) : origin;
+            clockNanos = nowNanos;
+            changed();
+        }
+    }
+
+    void markRestored(long nowNanos) {
+        origin = new LogOrigin(origin.firstEntryNanos(), nowNanos);
+        changed();
     }
 
     void configure(ReplicatedSettings newSettings) {
@@ -122,7 +136,8 @@ final class MachineHeader extends StoredRow {
     @Override
     protected ByteString value() {
         return record().setMemoryBytes(memoryBytes)
-                .setOriginNanos(originNanos)
+                .setOriginNanos(origin.firstEntryNanos())
+.setRestoredNanos(origin.restoredNanos())
                 .build()
                 .toByteString();
     }

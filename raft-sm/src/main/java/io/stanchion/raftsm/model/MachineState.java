@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model;
 
+import io.stanchion.raftsm.model.version.LogOrigin;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.OwnLimitsProto;
@@ -163,11 +164,7 @@ public final class MachineState {
             header.lastTerm = term;
             header.changed();
         }
-        if (now != header.clockNanos) {
-            header.originNanos = header.clockNanos == 0 ? now : header.originNanos;
-            header.clockNanos = now;
-            header.changed();
-        }
+        header.setClock(now);
         return now;
     }
 
@@ -175,9 +172,13 @@ public final class MachineState {
         return header.clockNanos;
     }
 
-    /** The time of the first entry. It tells this log from the log of another cluster with the same ID. */
-    public long originNanos() {
-        return header.originNanos;
+    public LogOrigin origin() {
+        return header.origin;
+    }
+
+    /** Only for a database from a backup, before its log begins. The other nodes copy that database. */
+    public void markRestored(long nowNanos) {
+        header.markRestored(nowNanos);
     }
 
     public ProducerState producerState(String gateway) {

@@ -66,8 +66,8 @@ public final class ReplicaReader implements ReplicaView {
     }
 
     @Override
-    public long originNanos() {
-        return query(0L, StateQueries::originNanos);
+    public long foundedNanos() {
+        return query(0L, StateQueries::foundedNanos);
     }
 
     @Override

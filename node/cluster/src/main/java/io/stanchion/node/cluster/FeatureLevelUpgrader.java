@@ -54,9 +54,9 @@ public final class FeatureLevelUpgrader {
         this.proposals = proposals;
     }
 
-    /** To be called once a second. */
+    /** To be called several times a second, because the links of a new cluster wait for the level. */
     public void poll() {
-        if (isProposing || !isLeading.getAsBoolean()) {
+        if (present.getAsInt() >= FeatureLevel.known() || isProposing || !isLeading.getAsBoolean()) {
             return;
         }
         int common = members.get().stream()
@@ -75,7 +75,11 @@ public final class FeatureLevelUpgrader {
 
     /** Why this command must not enter the log yet, in a sentence; empty if it may. */
     public String rejectionReason(CommandProto command) {
-        int needed = FeatureLevel.neededBy(command);
+        return rejectionReason(FeatureLevel.neededBy(command));
+    }
+
+    /** Why the features of this level must not be used yet, in a sentence; empty if they may. */
+    public String rejectionReason(int needed) {
         if (needed <= present.getAsInt()) {
             return "";
         }

@@ -1,5 +1,7 @@
 package io.stanchion.node.cluster;
 
+import io.stanchion.raftsm.model.version.FeatureLevel;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.peer.PeerVersion;
@@ -57,6 +59,21 @@ class FeatureLevelUpgraderTest {
         present = 1;
         level.poll();
         assertThat(proposed).hasSize(1);
+    }
+
+    @Test
+    void shouldKeepLinksOffWhileANodeDoesNotSupportThem() {
+        PeerVersion linking = new PeerVersion("0.1.0", FeatureLevel.LINKS, 0);
+        present = FeatureLevel.FIRST;
+        programs.putAll(Map.of("a", linking, "b", linking, "c", NEW));
+
+        level.poll();
+        assertThat(proposed).isEmpty();
+        assertThat(level.rejectionReason(FeatureLevel.LINKS)).endsWith("node c runs 0.1.0");
+
+        programs.put("c", linking);
+        level.poll();
+        assertThat(proposed.remove().getRaiseFeatureLevel().getLevel()).isEqualTo(FeatureLevel.LINKS);
     }
 
     @Test

@@ -28,7 +28,7 @@ class JoinValidatorTest {
         d.status = StatusReply.newBuilder()
                 .setNodeId("d")
                 .setVersion("0.1.0")
-                .setFeatureLevel(FeatureLevel.FIRST)
+                .setFeatureLevel(FeatureLevel.known())
                 .setWaiting(true)
                 .setSelf(new GroupMember("d", "d.example", d.port(), d.port() + 1, "d~f00d").toProto())
                 .build();

@@ -52,7 +52,7 @@ final class PopulatedReplica implements ReplicaView {
     }
 
     @Override
-    public long originNanos() {
+    public long foundedNanos() {
         return 1;
     }
 

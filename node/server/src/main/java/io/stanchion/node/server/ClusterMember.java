@@ -46,6 +46,8 @@ import org.slf4j.LoggerFactory;
  * its data integrity and its ability to lead, and follow membership changes.
  */
 final class ClusterMember {
+    private static final long LEVEL_POLL_MILLIS = 100;
+
     private static final Logger log = LoggerFactory.getLogger(ClusterMember.class);
 
     private final NodeConfig config;
@@ -225,7 +227,8 @@ final class ClusterMember {
                 unlessClosing(healthCheck::checkReplicaRunning)); // the replica is not expected to run then
         everySecond("watching the space of the group", space::poll);
         everySecond("watching the members", newQuorumMonitor());
-        everySecond("watching the versions of the members", level::poll);
+        var unusedLevels = timers.scheduleWithFixedDelay(
+ new PeriodicTask("watching the versions of the members", level::poll), 0, LEVEL_POLL_MILLIS, TimeUnit.MILLISECONDS);
         everySecond("broadcasting the time", links::broadcastTime);
         everySecond("comparing replicas", comparison::tick);
         var unused = timers.scheduleWithFixedDelay(

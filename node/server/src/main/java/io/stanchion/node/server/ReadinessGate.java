@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.cluster.ClusterLinks;
@@ -18,8 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the client port, and the links to other servers, once this node can serve clients: it leads or follows a leader, has applied the committed entries, and is connected
- * to the leader. Only then do the other nodes advertise it to their clients.
+ * Opens the client port, and the links to other servers, once this node can serve clients: it leads or follows a leader, has applied the
+ * committed entries, and is connected to the leader. Only then do the other nodes advertise it to their clients.
+ *
+ * <p>Links also need all nodes to support them. The port does not wait long for that, or a rolling upgrade could not proceed.
  *
  * <p>While the cluster waits for an import, the port stays closed. A partition opens its links first, and the port after its overlap check.
  *
@@ -43,6 +46,9 @@ final class ReadinessGate {
 
     private static final long NEXT_WORD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** Enough for the nodes of a new cluster to agree on their feature level. */
+    private static final long LINKS_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final HealthCheck healthCheck;
     private final ClusterLinks links;
     private final RaftNode raft;
@@ -58,6 +64,7 @@ final class ReadinessGate {
     private boolean isOver;
     private boolean areLinksOpen;
     private boolean hasWaitedLong;
+ private @Nullable Long linksDeadlineNanos;
     private long nextWordNanos = System.nanoTime() + FIRST_WORD_NANOS;
 
     /** @param onOpen called when the port has opened */
@@ -111,6 +118,8 @@ final class ReadinessGate {
         String reason = unreadyReason();
         if (!reason.isEmpty()) {
             remind(reason);
+        } else if (waitsForLinks()) {
+            remind("the links cannot open: " + serverLinks.unreadyReason());
         } else if (importWait.isWaiting()) {
             importWait.replicate();
             if (recovered.complete(null)) {
@@ -126,6 +135,17 @@ final class ReadinessGate {
         }
     }
 
+    /** A partition cannot serve anybody without its links. */
+    private boolean waitsForLinks() {
+        if (serverLinks.unreadyReason().isEmpty()) {
+            return false;
+        }
+        if (linksDeadlineNanos == null) {
+            linksDeadlineNanos = System.nanoTime() + LINKS_WAIT_NANOS;
+        }
+        return clients.access() instanceof LinkedPartitionAccess || System.nanoTime() - linksDeadlineNanos < 0;
+    }
+
     private void remind(String reason) {
         if (System.nanoTime() - nextWordNanos >= 0) {
             hasWaitedLong = true;
@@ -138,8 +158,6 @@ final class ReadinessGate {
         String reason = isEarly ? "" : healthCheck.unreadyReason();
         if (reason.isEmpty() && !clients.isWarm()) {
             return "classes are being loaded";
-        } else if (reason.isEmpty() && !serverLinks.canOpen()) {
-            return "the log has no entry yet";
         } else if (!reason.isEmpty() || isEarly || raft.isLeader()) {
             return reason;
         }
@@ -162,13 +180,26 @@ final class ReadinessGate {
             Thread.currentThread().interrupt(); // the node is stopping
             return;
         }
-        openLinks();
+        String linksUnready = serverLinks.unreadyReason();
+        if (!linksUnready.isEmpty()) {
+            log.warn("the links to other servers stay closed: {}", linksUnready);
+        }
+        openLinksWhenReady();
         importWait.logEnd();
         links.announce(clients.gateway().addresses());
         log.info("Server is ready");
         clients.role().onOpen();
         onOpen.run();
         recovered.complete(null);
+    }
+
+    private void openLinksWhenReady() {
+        if (serverLinks.unreadyReason().isEmpty()) {
+            openLinks();
+        } else {
+            var unused = timers.schedule(
+                    new PeriodicTask("opening the links", this::openLinksWhenReady), SLOW_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     private void openLinks() {

@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
@@ -120,7 +121,8 @@ public final class StanchionNode implements AutoCloseable {
                         config,
                         clients.gateway(),
                         links.facts(),
-                        () -> replica.machine().view().originNanos()));
+                        () -> replica.machine().view().foundedNanos(),
+ () -> member.level().rejectionReason(FeatureLevel.LINKS)));
         this.linkAssigner = newLinkAssigner();
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),

@@ -17,16 +17,19 @@ import java.util.Map;
 public final class FeatureLevel {
     public static final int FIRST = 1;
 
+    /** Links to other NATS servers: their fields in the log, and the origin of interest and messages in the mesh. A node has no link below it. */
+    public static final int LINKS = 2;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
     private static List<String> versions() {
-        return List.of("0.1.0");
+        return List.of("0.1.0", "0.1.0 with links");
     }
 
     /** The level that a command needs, if it is not the first one. */
     private static Map<CommandCase, Integer> laterCommands() {
-        return Map.of();
+        return Map.of(CommandCase.ASSIGN_LINKS, LINKS);
     }
 
     /** The highest level that this version knows. */

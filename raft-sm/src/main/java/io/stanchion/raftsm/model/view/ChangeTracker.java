@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model.view;
 
+import io.stanchion.raftsm.model.version.LogOrigin;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.Consumer;
@@ -28,7 +29,7 @@ public final class ChangeTracker {
      * The objects that have changed, deleted ones included. They are live objects of the model, so the reader copies what it needs.
      *
      * @param index of the last entry that was applied
-     * @param originNanos see {@link MachineState#originNanos}
+     * @param originNanos see {@link LogOrigin#firstEntryNanos}
      * @param isComplete whether all objects are listed; then an object that is missing was deleted
      */
     public record Changed(
@@ -62,7 +63,7 @@ public final class ChangeTracker {
     public Changed drain(long index) {
         Changed result = new Changed(
                 index,
-                state.originNanos(),
+                state.origin().firstEntryNanos(),
                 isAllChanged,
                 state.patternLimits(),
                 select(Channel.class, state.channels()),

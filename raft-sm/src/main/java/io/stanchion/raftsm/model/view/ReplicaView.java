@@ -22,8 +22,8 @@ public interface ReplicaView {
     /** The serving nodes of links. Does not wait for apply. */
     List<LinkAssignment> linkAssignments();
 
-    /** The time of the first log entry in Unix nanoseconds, which is the same on all replicas; 0 until that entry is applied. */
-    long originNanos();
+    /** See {@link io.stanchion.raftsm.model.version.LogOrigin#foundedNanos}. The same on all replicas; 0 until the first entry is applied. */
+ long foundedNanos();
 
     /** The settings in force. They come from the leader, and may differ from this node's configuration. */
     ReplicatedSettings settings();

@@ -28,8 +28,7 @@ public final class StateQueries {
         return state.settings();
     }
 
-    public long originNanos() {
-        return state.originNanos();
+    public long foundedNanos() { return state.origin().foundedNanos();
     }
 
     /** Scans all owners, unless {@code holdersMax} is 0. */

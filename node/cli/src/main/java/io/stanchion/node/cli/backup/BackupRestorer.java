@@ -1,5 +1,8 @@
 package io.stanchion.node.cli.backup;
 
+import java.util.concurrent.TimeUnit;
+import io.stanchion.raftsm.store.StoreSettings;
+import io.stanchion.raftsm.store.Store;
 import io.stanchion.node.cluster.membership.RestoredDirectory;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
@@ -53,8 +56,19 @@ public final class BackupRestorer {
             }
             DurableFile.syncDirectory(database);
             progress.begin("opening the database", 0);
-            return inspect(database, encryption);
+            DatabaseCopy.Content content = inspect(database, encryption);
+            markRestored(root, encryption);
+            return content;
         });
+    }
+
+    /** Gives the cluster an identity of its own. Otherwise, linked servers would take it and the original for one cluster. */
+    private static void markRestored(Path root, Encryption encryption) throws IOException {
+        // A failed write also fails the flush.
+        try (Store store = Store.open(root, StoreSettings.defaults(), encryption, fault -> {})) {
+            store.machine().markRestored(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
+            store.flush(store.machine());
+        }
     }
 
     private void checkConfiguration(Manifest backup) throws IOException {

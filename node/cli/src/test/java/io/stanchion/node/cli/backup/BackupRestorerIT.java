@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.backup;
 
+import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.model.version.LogOrigin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,6 +89,21 @@ class BackupRestorerIT {
                     .isFalse();
             assertThat(opened.awaits("b")).isFalse();
         }
+    }
+
+    @Test
+    void shouldGiveTheRestoredClusterAnIdentityOfItsOwn() throws IOException, InterruptedException {
+        restore(config(StoredReplica.CLUSTER, LoopbackPorts.free(2)));
+
+        LogOrigin original = originIn(directory.resolve("node"));
+        assertThat(originIn(data).foundedNanos()).isNotEqualTo(original.foundedNanos());
+        assertThat(originIn(data).firstEntryNanos())
+                .as("an SQL mirror can continue")
+                .isEqualTo(original.firstEntryNanos());
+    }
+
+    private static LogOrigin originIn(Path root) throws IOException {
+        return DatabaseCopy.open(root.resolve("db"), Encryption.off(), (state, position) -> state.origin());
     }
 
     @Test

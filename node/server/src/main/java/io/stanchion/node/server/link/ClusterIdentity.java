@@ -6,33 +6,33 @@ import java.util.function.LongSupplier;
 
 /**
  * Tells the nodes of this Raft group from all other servers. The cluster ID of streaming does not, because many installations have the
- * same one. The time of the first log entry does: it is equal on all nodes, and survives restarts. Thread-safe.
+ * same one. The time of the first log entry, or of the last restore, does: it is equal on all nodes, and survives restarts. Thread-safe.
  */
 final class ClusterIdentity {
     private static final int DIGITS = 16;
 
     private final String configuredName;
     private final String clusterId;
-    private final LongSupplier originNanos;
+    private final LongSupplier foundedNanos;
 
     /** Kept here, because event loops ask for it, and a replica that copies a checkpoint has no origin meanwhile. */
     private volatile String id = "";
 
     /**
      * @param configuredName empty if the configuration gives this cluster no name
-     * @param originNanos the time of the first log entry; 0 until this node has applied that entry
+     * @param foundedNanos that time; 0 until this node has applied the first entry
      */
-    ClusterIdentity(String configuredName, String clusterId, LongSupplier originNanos) {
+    ClusterIdentity(String configuredName, String clusterId, LongSupplier foundedNanos) {
         this.configuredName = configuredName;
         this.clusterId = clusterId;
-        this.originNanos = originNanos;
+        this.foundedNanos = foundedNanos;
     }
 
     /** Reads the identity from the replica, unless it is known already. Returns whether it is known now. May wait for apply. */
     boolean tryLoad() {
-        long origin = id.isEmpty() ? originNanos.getAsLong() : 0;
-        if (origin != 0) {
-            UUID hash = UUID.nameUUIDFromBytes((clusterId + " " + origin).getBytes(StandardCharsets.UTF_8));
+        long founded = id.isEmpty() ? foundedNanos.getAsLong() : 0;
+        if (founded != 0) {
+            UUID hash = UUID.nameUUIDFromBytes((clusterId + " " + founded).getBytes(StandardCharsets.UTF_8));
             id = hash.toString().replace("-", "").substring(0, DIGITS);
         }
         return !id.isEmpty();

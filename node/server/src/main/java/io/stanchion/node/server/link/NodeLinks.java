@@ -1,5 +1,6 @@
 package io.stanchion.node.server.link;
 
+import java.util.function.Supplier;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.link.NodeFacts.Topic;
@@ -24,6 +25,7 @@ public final class NodeLinks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeLinks.class);
 
     private final ClusterIdentity identity;
+ private final Supplier<String> missingFeature;
     private final NodeFacts facts;
     private final LinkContext context;
     private final ServerLinks links;
@@ -37,13 +39,15 @@ public final class NodeLinks implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * @param originNanos the time of the first log entry; 0 until this node has applied that entry
+     * @param foundedNanos see {@link ClusterIdentity}
+     * @param missingFeature why the cluster cannot have links yet; empty once all nodes support them
      * @throws IOException if a port is in use, or a certificate is unusable
      */
-    public NodeLinks(NodeConfig node, NatsServer server, NodeFacts facts, LongSupplier originNanos) throws IOException {
+    public NodeLinks(NodeConfig node, NatsServer server, NodeFacts facts, LongSupplier foundedNanos, Supplier<String> missingFeature) throws IOException {
+ this.missingFeature = missingFeature;
         this.config = node.links();
         this.identity =
-                new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), originNanos);
+                new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), foundedNanos);
         this.facts = facts;
         this.context = new LinkContext(server, facts, identity::name, identity::id);
         this.links = new ServerLinks(context, config);
@@ -62,9 +66,14 @@ public final class NodeLinks implements AutoCloseable {
         }
     }
 
-    /** Whether this node knows what it has to tell other servers about its cluster. */
-    public boolean canOpen() {
-        return !config.isOn() || identity.tryLoad();
+    /** Why the links must not open yet; empty if they may, or if there are none. */
+    public String unreadyReason() {
+        return config.isOn() ? missingPrecondition() : "";
+    }
+
+    /** An older node would stop at the first assignment of links, and would ignore the fence and the origin of a message. */
+    private String missingPrecondition() {
+        return identity.tryLoad() ? missingFeature.get() : "the log has no entry yet";
     }
 
     /** Starts accepting and dialling, unless the node is stopping. Clients are served even if another process has taken a port. */
@@ -93,10 +102,8 @@ public final class NodeLinks implements AutoCloseable {
         lock.lock();
         try {
             if (!isStopping && (config.isOn() || changed.isOn())) {
-                if (!config.isOn() && !identity.tryLoad()) {
-                    throw new IOException(
-                            "links cannot be added before this node has read its log; reload again later");
-                }
+                String missing = config.isOn() ? "" : missingPrecondition();
+ if (!missing.isEmpty()) { throw new IOException("links cannot be added yet: " + missing); }
                 links.reconfigure(changed);
                 config = changed;
             }
