@@ -43,6 +43,8 @@ public final class NodeFacts {
         LINK_REACH,
         /** The clients behind links for which the node has found another streaming server with our cluster ID. */
         RIVAL,
+        /** For each link to a hub, a route peer or another cluster that the node serves: the period of that service, and its clients. */
+        SERVICE_PERIOD,
         /** The other clusters that the node knows. */
         REMOTE_CLUSTER
     }

@@ -162,7 +162,8 @@ final class SubscribeRequests implements Subscriber {
     private void onFirstReply(SubscriptionRequest request, ReplyProto reply, String ackInbox, Caller caller) {
         String inbox = reply.getSubscribe().getRegisteredInbox();
         if (StanSubjects.isInbox(Subject.of(inbox)) && isForsaken(Subject.of(inbox), caller)) {
-            timers.schedule(LivenessProbe.INTEREST_MILLIS, () -> onRetryReply(request, reply, ackInbox, caller));
+            long waitMillis = caller.link() == null ? LivenessProbe.INTEREST_MILLIS : StanService.DUPLICATE_CHECK_MILLIS;
+            timers.schedule(waitMillis, () -> onRetryReply(request, reply, ackInbox, caller));
         } else {
             onReply(request, reply, ackInbox, caller);
         }
@@ -180,11 +181,9 @@ final class SubscribeRequests implements Subscriber {
         }
     }
 
-    /** Behind a link, interest may be late by any time, so its absence proves nothing. */
+    /** The durable is in the session of the caller. Behind a link, its inbox is therefore announced on a link of this node, and not by a peer. */
     private boolean isForsaken(Subject inbox, Caller caller) {
-        return caller.link() == null
-                && bus.isInterestKnown()
-                && allNodesInTouch.getAsBoolean()
+        return bus.isInterestKnown() && (caller.link() != null || allNodesInTouch.getAsBoolean())
                 && bus.destination(inbox, Message.recipientOf(caller.login())) == null;
     }
 
@@ -216,8 +215,7 @@ final class SubscribeRequests implements Subscriber {
                 .build();
         CommandProto command = CommandProto.newBuilder().setStartDelivery(start).build();
         // Does not force a separate log entry, because the next subscribe would have to wait for that. If the command
-        // is lost, the leader
-        // starts the delivery after a while.
+        // is lost, the leader starts the delivery after a while.
         raftLog.appendWithNextBatch(request.getSubject(), command, started -> {});
         if (isAnswered && !hasNothingStored(request, reply)) {
             acks.onSubscribeAnswered(ackInbox); // stored messages need not wait for the log

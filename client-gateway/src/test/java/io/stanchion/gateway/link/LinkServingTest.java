@@ -173,6 +173,33 @@ class LinkServingTest {
     }
 
     @Test
+    void shouldChangeTheDestinationsBehindAHubWhenAnotherNodeBeginsToServeIt() throws Exception {
+        Subject inbox = Subject.of("inbox");
+        Peer hub = connectHub();
+        hub.wire.say("LS+ " + inbox);
+        hub.sync();
+        Object before = node.router.destination(inbox, null);
+
+        node.context.facts().setPeer("b", Map.of(Topic.SERVICE_PERIOD, List.of("link.4 hubs of account $G")));
+
+        await().untilAsserted(() -> assertThat(node.router.destination(inbox, null)).isNotNull().isNotSameAs(before));
+    }
+
+    @Test
+    void shouldTellTheOtherNodesWhileItServesAHub() throws Exception {
+        Peer hub = connectHub();
+        serving.assign(name -> 3);
+        hub.sync();
+        hub.wire.write(hub.takePongs());
+
+        await().untilAsserted(() -> assertThat(node.context.facts().ofAll(Topic.SERVICE_PERIOD))
+                .singleElement().asString().endsWith(".3 hubs of account $G"));
+
+        serving.assign(name -> 0);
+        await().until(() -> node.context.facts().ofAll(Topic.SERVICE_PERIOD).isEmpty());
+    }
+
+    @Test
     void shouldServeALeafWithoutAnAssignment() throws Exception {
         Peer leaf = connect(Hop.LEAF, "edge", Login.ANONYMOUS);
         serving.distrustAssignmentsIf(() -> true);

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.stan;
 
+import io.stanchion.gateway.core.Scope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -241,17 +242,35 @@ class LinkRequestsTest {
         assertThat(stan.delaysMillis).last().isEqualTo(StanService.DUPLICATE_CHECK_MILLIS);
     }
 
+    /** The response to the first subscribe was lost with the node that served the link, and the client tries again. */
     @Test
-    void shouldNotTakeADurableFromAnInboxBehindALinkThatHasNoInterest() {
-        stan.ask(SUB, SUBSCRIBE.toBuilder().setDurableName("d").build(), new StubLink(0, 1));
-        stan.log.answer(ReplyProto.newBuilder()
-                .setRefusal(Refusals.of(Refusal.Code.DUPLICATE_DURABLE))
-                .setSubscribe(SubscribeReply.newBuilder().setRegisteredInbox("_INBOX.far"))
-                .build());
+    void shouldResumeADurableWhoseInboxStaysWithoutInterestAlthoughANodeIsDown() {
+        stan.allNodesInTouch = false;
+        refuseDurableInUse();
+        assertThat(stan.delaysMillis).last().isEqualTo(StanService.DUPLICATE_CHECK_MILLIS);
+
+        stan.runTimers();
+
+        assertThat(stan.log.last().getSubscribe().getReplaces()).isEqualTo("_INBOX.acks");
+    }
+
+    @Test
+    void shouldNotTakeADurableFromAnInboxWhoseInterestIsLate() {
+        refuseDurableInUse();
+        var unused = stan.router.subscribe(Subject.of("_INBOX.far"), null, Scope.CLUSTER, message -> true);
+
         stan.runTimers();
 
         assertThat(stan.log.commands).hasSize(1);
         assertThat(stan.answers).hasSize(1);
+    }
+
+    private void refuseDurableInUse() {
+        stan.ask(SUB, SUBSCRIBE.toBuilder().setDurableName("d").build(), new StubLink(0, 1));
+        stan.log.answer(ReplyProto.newBuilder()
+                .setRefusal(Refusals.of(Refusal.Code.DUPLICATE_DURABLE))
+                .setSubscribe(SubscribeReply.newBuilder().setRegisteredInbox("_INBOX.far").setRegisteredAckInbox("_INBOX.acks"))
+                .build());
     }
 
     private void refusePublish() {

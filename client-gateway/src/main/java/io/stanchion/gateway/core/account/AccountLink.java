@@ -115,6 +115,11 @@ public final class AccountLink implements AutoCloseable {
         link.setServiceMode(mode);
     }
 
+    /** See {@link RouterLink#renewPath}. */
+    public void renewPath() {
+        link.renewPath();
+    }
+
     /** Whether the other server has announced plain interest in exactly this pattern. Takes no lock. */
     public boolean hasAnnounced(Subject pattern) {
         return link.hasAnnounced(pattern);

@@ -31,7 +31,7 @@ public final class RouterLink implements AutoCloseable {
     private final InterestTable table;
     private final Origin origin;
     private final Login login;
-    private final NextHop outgoing;
+    private final Outgoing outgoing;
 
     /** What the other server has announced. Guarded by this, like the next two fields. */
     private final Map<Key, Integer> weights = new LinkedHashMap<>();
@@ -164,6 +164,11 @@ public final class RouterLink implements AutoCloseable {
         }
     }
 
+    /** Changes the {@link Router#destination} of every subscriber behind this link, as a reconnect does. */
+    public void renewPath() {
+        outgoing.path = outgoing.newPath();
+    }
+
     private void show(LinkView changed) {
         if (!isClosed) {
             table.replace(view, changed);
@@ -183,8 +188,9 @@ public final class RouterLink implements AutoCloseable {
         interestBytes = 0;
     }
 
-    private final class Outgoing implements NextHop, NextHop.Path {
+    private final class Outgoing implements NextHop {
         private final LinkPeer peer;
+        private volatile Path path = newPath();
 
         Outgoing(LinkPeer peer) {
             this.peer = peer;
@@ -192,12 +198,16 @@ public final class RouterLink implements AutoCloseable {
 
         @Override
         public @Nullable Path path() {
-            return isClosed ? null : this;
+            return isClosed ? null : path;
         }
 
-        @Override
-        public boolean isWritable() {
-            return peer.isWritable();
+        private Path newPath() {
+            return new Path() {
+                @Override
+                public boolean isWritable() {
+                    return peer.isWritable();
+                }
+            };
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.serving;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.link.Link;
@@ -20,6 +21,10 @@ import java.util.function.ToLongFunction;
  * peer sends a request to each node that has announced interest. So only one node serves them: the node that the log has {@link #assign assigned}.
  */
 public final class LinkServing {
+    private static final long POLL_MILLIS = 100;
+
+    private final Timers timers;
+    private final AtomicBoolean isPolling = new AtomicBoolean();
     private final LongSupplier clusterNanos;
     private final Set<ServedLink> links = ConcurrentHashMap.newKeySet();
 
@@ -27,6 +32,7 @@ public final class LinkServing {
     private final Set<ServedLink> outbound = ConcurrentHashMap.newKeySet();
 
     private final RivalDetector rivals;
+ private final LostAcks lostAcks;
     private volatile ToLongFunction<String> epochs = name -> 0;
     private volatile BooleanSupplier mayBeReplaced = () -> false;
 
@@ -36,7 +42,9 @@ public final class LinkServing {
      */
     public LinkServing(NodeFacts facts, Timers timers, LongSupplier clusterNanos) {
         this.clusterNanos = clusterNanos;
-        this.rivals = new RivalDetector(links, facts, timers);
+        this.timers = timers;
+ this.rivals = new RivalDetector(links, facts);
+ this.lostAcks = new LostAcks(links, facts);
     }
 
     /**
@@ -53,8 +61,16 @@ public final class LinkServing {
         if (group.hasServingNode() || link.isDialled()) {
             outbound.add(served);
         }
-        rivals.start();
+        if (!isPolling.getAndSet(true)) { // a node that never has a link never polls
+            timers.schedule(0, this::poll);
+        }
         return served;
+    }
+
+    private void poll() {
+        timers.schedule(POLL_MILLIS, this::poll);
+        rivals.poll();
+        lostAcks.poll();
     }
 
     void onClosed(ServedLink link) {

@@ -22,38 +22,31 @@ import org.slf4j.LoggerFactory;
  */
 final class RivalDetector {
     private static final Logger log = LoggerFactory.getLogger(RivalDetector.class);
-    private static final long POLL_MILLIS = 100;
+    
 
     private final Set<ServedLink> links;
     private final NodeFacts facts;
-    private final Timers timers;
-    private final AtomicBoolean isStarted = new AtomicBoolean();
+    
     private final Map<Attachment, RivalProbe> probes = new HashMap<>();
     private final Set<Attachment> found = new HashSet<>();
 
     /** The {@link Attachment#key keys} for which any node has found a rival. */
     private volatile Set<String> known = Set.of();
 
-    RivalDetector(Set<ServedLink> links, NodeFacts facts, Timers timers) {
+    RivalDetector(Set<ServedLink> links, NodeFacts facts) {
         this.links = links;
         this.facts = facts;
-        this.timers = timers;
+        
     }
 
-    /** Any thread. A node that never has a link never polls. */
-    void start() {
-        if (!isStarted.getAndSet(true)) {
-            timers.schedule(0, this::poll);
-        }
-    }
+    
 
     /** Any thread. */
     boolean isKnown(String key) {
         return known.contains(key);
     }
 
-    private void poll() {
-        timers.schedule(POLL_MILLIS, this::poll);
+    void poll() {
         Set<Attachment> stillFound = new HashSet<>();
         Map<Attachment, RivalProbe> ended = new HashMap<>(probes);
         for (ServedLink link : links) {

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.link.serving;
 
+import java.util.Optional;
+import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
@@ -26,6 +28,9 @@ public final class ServedLink {
     private final Hop kind;
     private final LinkGroup group;
     private final String serverName;
+    /** Identifies this link among those of all nodes. */
+    private final String id = Nuid.next();
+
     private final PublishOrder publishOrder;
     private final AtomicLong pendingBytes = new AtomicLong();
     private final Map<Account, Attachment> attachments = new ConcurrentHashMap<>();
@@ -135,6 +140,29 @@ public final class ServedLink {
         boolean isServed = !group.hasServingNode()
                 || attachments.values().stream().anyMatch(each -> each.accountLink.serviceMode() == ServiceMode.SERVED);
         return isServed ? State.SERVED : State.STANDBY;
+    }
+
+    /**
+     * Names the time since this node began to serve the link; empty while it does not. Also empty for a leaf node, whose deliveries take the same
+     * link as its acks.
+     */
+    Optional<String> servicePeriod() {
+        if (kind == Hop.LEAF || (kind == Hop.SUPER_CLUSTER && link.isDialled())) {
+            return Optional.empty();
+        }
+        return attachments.values().stream()
+                .filter(each -> each.accountLink.serviceMode() == ServiceMode.SERVED)
+                .findAny()
+                .map(each -> id + "." + each.epoch());
+    }
+
+    /** The same for the links of all nodes that deliver to the clients behind this link. */
+    String clients() {
+        return kind == Hop.ROUTE ? group.name() + "\n" + LinkGroup.shortened(serverName) : group.name();
+    }
+
+    void renewPaths() {
+        attachments.values().forEach(each -> each.accountLink.renewPath());
     }
 
     /** To be called when the link has ended. */

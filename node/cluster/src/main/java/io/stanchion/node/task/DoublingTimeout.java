@@ -12,6 +12,12 @@ public final class DoublingTimeout {
     private long sinceNanos;
     private boolean waits;
 
+    /** The next wait is the shortest one again. */
+    public void reset() {
+        nanos = NANOS_MIN;
+        waits = false;
+    }
+
     public boolean isExpired(boolean isWaiting, long nowNanos) {
         if (!isWaiting) {
             waits = false;

@@ -191,7 +191,7 @@ final class ClientServices {
             StanService.Factory services = claim == null ? StanService::new : claim.partition()::newService;
             this.own = new LocalClientAccess(
                     account -> newService(account, clientsIn(account), links::isComplete, services), moreStreaming);
-            this.access = claim == null ? own : new LinkedPartitionAccess(own, claim);
+            this.access = claim == null ? own : new LinkedPartitionAccess(own, claim, home);
             this.gateway =
                     NatsServer.prepare(config.gateway(), accounts, replica.log()::isSaturated, links::isComplete);
             this.resolver = newResolver(dataDirectory);

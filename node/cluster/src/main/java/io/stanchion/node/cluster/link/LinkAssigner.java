@@ -100,7 +100,7 @@ public final class LinkAssigner {
             follow();
         }
         boolean decides = !reaches.isEmpty() && raft.isLeaderReady();
-        lead(decides ? reaches.stream().filter(this::answers).toList() : List.of());
+        lead(selector.answering(decides ? reaches : List.of(), this::isSilent));
         if (isStopping && isHandedOver()) {
             handedOver.countDown();
         }
@@ -145,8 +145,11 @@ public final class LinkAssigner {
         return own;
     }
 
-    private boolean answers(LinkReach reach) {
-        return reach.nodeId().equals(raft.nodeId()) || !group.isSilent(reach.nodeId());
+    
+
+    /** A leader that is cut off finds all others silent. */
+    private boolean isSilent(String nodeId) {
+        return group.isSilent(nodeId) && raft.isHeardByMajority();
     }
 
     /** @param reaches empty unless this node leads */
@@ -154,12 +157,14 @@ public final class LinkAssigner {
         long now = System.nanoTime();
         boolean mayPropose = !isProposing; // read first: the assignments then include the last proposal
         List<AssignLinks> changes = selector.select(reaches, replica.linkAssignments(), now);
-        // A leader that is cut off finds all others silent. Its proposal would reach the log when it is back.
+        // The proposal of a leader that is cut off would reach the log when it is back.
         if (mayPropose && !changes.isEmpty() && raft.isHeardByMajority()) {
             propose(changes);
         }
         Set<String> better = isStopping ? Set.of() : selector.betterLeaders(reaches);
-        if (missingLinks.isExpired(!better.isEmpty(), now)) {
+        if (better.isEmpty()) {
+            missingLinks.reset(); // only a transfer that fails is repeated more slowly
+        } else if (missingLinks.isExpired(true, now)) {
             Thread thread = new Thread(() -> transferLeadership(better), "link-leader-transfer");
             thread.setDaemon(true);
             thread.start();

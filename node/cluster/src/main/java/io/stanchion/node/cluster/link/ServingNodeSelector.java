@@ -1,5 +1,6 @@
 package io.stanchion.node.cluster.link;
 
+import java.util.function.Predicate;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 
@@ -25,13 +26,32 @@ final class ServingNodeSelector {
     /** A new route peer reaches the nodes one after the other. */
     static final long FEWER_LINKS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+    /** After a pause of the leader, all followers look silent, and their answers arrive one after the other. A pause adds no polls. */
+    static final int SILENT_POLLS_MAX = 8;
+
     private final String leader;
+
+    /** By node ID: the consecutive polls in which that node was silent. */
+    private Map<String, Integer> silentPolls = Map.of();
 
     /** By name: since when the serving node has fewer links than another node. */
     private Map<String, Long> fewerLinksSince = Map.of();
 
     ServingNodeSelector(String leader) {
         this.leader = leader;
+    }
+
+    /** Removes the reaches of the nodes that have been silent for several calls in a row. */
+    List<LinkReach> answering(List<LinkReach> reaches, Predicate<String> isSilent) {
+        Map<String, Integer> before = silentPolls;
+        silentPolls = reaches.stream()
+                .map(LinkReach::nodeId)
+                .distinct()
+                .filter(nodeId -> !nodeId.equals(leader) && isSilent.test(nodeId))
+                .collect(toMap(nodeId -> nodeId, nodeId -> before.getOrDefault(nodeId, 0) + 1));
+        return reaches.stream()
+                .filter(reach -> silentPolls.getOrDefault(reach.nodeId(), 0) <= SILENT_POLLS_MAX)
+                .toList();
     }
 
     /**

@@ -80,6 +80,19 @@ class ServingNodeSelectorTest {
     }
 
     @Test
+    void shouldIgnoreANodeOnlyAfterItWasSilentInSeveralPollsInARow() {
+        List<LinkReach> all = List.of(reach("a", HUB, 1), reach("b", HUB, 1), reach("b", ROUTES, 1));
+        for (int silence = 0; silence < 2; silence++) {
+            assertThat(leaderA.answering(all, nodeId -> false)).isEqualTo(all);
+            for (int poll = 0; poll < ServingNodeSelector.SILENT_POLLS_MAX; poll++) {
+                assertThat(leaderA.answering(all, nodeId -> true)).isEqualTo(all);
+            }
+        }
+
+        assertThat(leaderA.answering(all, nodeId -> true)).containsExactly(reach("a", HUB, 1));
+    }
+
+    @Test
     void shouldReadWhatAnotherNodeReports() {
         LinkReach reach = new LinkReach("node b", 17, new LinkGroup("gateway two\nlines", false), 3);
 

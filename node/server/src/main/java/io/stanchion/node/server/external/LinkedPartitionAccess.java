@@ -1,5 +1,6 @@
 package io.stanchion.node.server.external;
 
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.partition.PatternSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -14,16 +15,23 @@ public final class LinkedPartitionAccess implements ClientAccess {
     /** Nobody knows how many links will come. Other servers dial every one to two seconds. */
     private static final long DIAL_MILLIS = 2_000;
 
+    /** The wait for a first other partition. This one may be the only one that runs. */
+    private static final long ALONE_MILLIS = 10_000;
+
     private final ClientAccess local;
     private final PartitionClaim claim;
-    private final CompletableFuture<Boolean> linksConnected = new CompletableFuture<>();
+    private final Router router;
+    private final CompletableFuture<Boolean> dialled = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> waitedAlone = new CompletableFuture<>();
     private volatile boolean leads;
 
     /**
      * @param local runs a service of the {@link PartitionClaim#partition}
      * @param claim closed by its owner, after this
+     * @param router that of the claim
      */
-    public LinkedPartitionAccess(ClientAccess local, PartitionClaim claim) {
+    public LinkedPartitionAccess(ClientAccess local, PartitionClaim claim, Router router) {
+        this.router = router;
         this.local = local;
         this.claim = claim;
     }
@@ -31,12 +39,18 @@ public final class LinkedPartitionAccess implements ClientAccess {
     @Override
     public void start() {
         local.start();
-        claim.start(() -> leads && linksConnected.isDone(), () -> {});
+        claim.start(() -> leads && mayCheck(), () -> {});
+    }
+
+    /** A check without any link would pass whatever the other partitions have. */
+    private boolean mayCheck() {
+        return dialled.isDone() && (claim.isServable() || waitedAlone.isDone() || router.isAnnouncedByLink(claim.checkSubject()));
     }
 
     /** The links have opened. The leader begins its check when the other servers have had time to connect. */
     public void onLinksOpened() {
-        var unused = linksConnected.completeOnTimeout(true, DIAL_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = dialled.completeOnTimeout(true, DIAL_MILLIS, TimeUnit.MILLISECONDS);
+        unused = waitedAlone.completeOnTimeout(true, ALONE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Whether the channels have passed the check, on this node or on the leader. */

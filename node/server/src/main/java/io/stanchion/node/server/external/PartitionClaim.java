@@ -1,5 +1,6 @@
 package io.stanchion.node.server.external;
 
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Timers;
@@ -76,7 +77,8 @@ public final class PartitionClaim implements AutoCloseable {
                 return created;
             },
             new ThreadPoolExecutor.DiscardPolicy());
-    private final OverlapCheck check;
+    private final Subject checkSubject;
+ private final OverlapCheck check;
     private final Interest answers;
     private final CountDownLatch firstDecision = new CountDownLatch(1);
 
@@ -101,8 +103,14 @@ public final class PartitionClaim implements AutoCloseable {
         this.partition = partition;
         this.configured = configured;
         this.node = node;
-        this.check = new OverlapCheck(subjects, nats, Timers.of(thread), node.serverId());
+        this.checkSubject = Subject.of(subjects.partitions());
+ this.check = new OverlapCheck(subjects, nats, Timers.of(thread), node.serverId());
         this.answers = OverlapResponder.start(subjects, nats, thread, node.serverId(), new OwnChannels());
+    }
+
+    /** Every partition subscribes to this subject. */
+    Subject checkSubject() {
+        return checkSubject;
     }
 
     public Partition partition() {
