@@ -17,22 +17,25 @@ public final class TcpProxy implements AutoCloseable {
     private enum State {
         OPEN,
         STALLED,
-        CUT
-    }
+ ABANDONED,
+ CUT }
 
     private final ServerSocket listener;
-    private final int targetPort;
+    private final InetSocketAddress targetAddress;
     private final Set<Socket> sockets = new HashSet<>();
     private State state = State.OPEN;
 
-    private TcpProxy(int targetPort) throws IOException {
-        this.listener = new ServerSocket(LoopbackPorts.free(1), BACKLOG, InetAddress.getLoopbackAddress());
-        this.targetPort = targetPort;
-    }
+    private TcpProxy(int port, InetSocketAddress targetAddress) throws IOException {
+ this.listener = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress()); this.targetAddress = targetAddress; }
 
     /** The target need not listen yet. */
     public static TcpProxy to(int targetPort) throws IOException {
-        TcpProxy proxy = new TcpProxy(targetPort);
+        return between(LoopbackPorts.free(1), new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort));
+    }
+
+    /** Listens on a loopback port that the caller has chosen. */
+    public static TcpProxy between(int port, InetSocketAddress target) throws IOException {
+        TcpProxy proxy = new TcpProxy(port, target);
         proxy.spawn(proxy::acceptAll);
         return proxy;
     }
@@ -50,6 +53,19 @@ public final class TcpProxy implements AutoCloseable {
     /** Holds back all bytes and disconnects until {@link #heal}, like a network that drops every packet. */
     public void stall() {
         enter(State.STALLED);
+    }
+
+    /**
+     * Like {@link #stall}, but the clients see the end of their connections, and cannot open new ones. So they give up at once, as they
+     * would after a timeout. The target gets their last bytes after {@link #heal}.
+     */
+    public synchronized void abandon() throws IOException {
+        enter(State.ABANDONED);
+        for (Socket socket : sockets) {
+            if (socket.getLocalPort() == port()) {
+                socket.shutdownOutput();
+            }
+        }
     }
 
     public void heal() {
@@ -76,7 +92,7 @@ public final class TcpProxy implements AutoCloseable {
         Socket target = new Socket();
         try {
             register(client, target);
-            target.connect(new InetSocketAddress(listener.getInetAddress(), targetPort));
+            target.connect(targetAddress);
             spawn(() -> forward(target, client));
             forward(client, target);
         } catch (IOException e) {
@@ -86,7 +102,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private synchronized void register(Socket client, Socket target) throws IOException {
-        if (state == State.CUT) {
+        if (state == State.CUT || state == State.ABANDONED) {
             throw new IOException("the proxy is cut");
         }
         sockets.add(client);
@@ -100,7 +116,7 @@ public final class TcpProxy implements AutoCloseable {
             InputStream in = from.getInputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 awaitEndOfStall();
-                to.getOutputStream().write(buffer, 0, count);
+                if (!to.isOutputShutdown()) { to.getOutputStream().write(buffer, 0, count); }
             }
         } catch (IOException e) {
             // one side is gone; the other side learns of it below
@@ -112,7 +128,7 @@ public final class TcpProxy implements AutoCloseable {
 
     private synchronized void awaitEndOfStall() {
         try {
-            while (state == State.STALLED) {
+            while (state == State.STALLED || state == State.ABANDONED) {
                 wait();
             }
         } catch (InterruptedException e) {

@@ -1,5 +1,8 @@
 package io.stanchion.node.it;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.ErrorListener;
+import java.util.concurrent.TimeoutException;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
@@ -38,6 +41,11 @@ final class LinkedCluster implements AutoCloseable {
             this.page = page;
         }
 
+        /** Whether the real server can send a request to all nodes. Otherwise it chooses one. */
+        boolean hasServingNode() {
+            return this == SPOKE || this == ROUTE;
+        }
+
         String ofServer(int port, List<Integer> nodePorts) {
             return switch (this) {
                 case HUB -> "leafnodes { remotes: [{ urls: %s }] }".formatted(urls(nodePorts));
@@ -66,7 +74,8 @@ final class LinkedCluster implements AutoCloseable {
     private final ReferenceServer reference;
     private final TestCluster cluster;
     private final List<Connection> connections = new ArrayList<>();
-    private final Queue<String> lost = new ConcurrentLinkedQueue<>();
+    private final List<StreamingConnection> sessions = new ArrayList<>();
+ private final Queue<String> lost = new ConcurrentLinkedQueue<>();
 
     private LinkedCluster(Kind kind, ReferenceServer reference, TestCluster cluster) {
         this.kind = kind;
@@ -105,13 +114,30 @@ final class LinkedCluster implements AutoCloseable {
             String ofServer,
             IntFunction<String> ofNode,
             int size,
-            List<String> streamingSettings)
+            List<String> streamingSettings) throws IOException, InterruptedException {
+        return start(kind, version, ofServer, () -> TestCluster.startWith(ofNode, size, streamingSettings));
+    }
+
+    /** Starts a cluster that the caller has configured. */
+    static LinkedCluster start(Kind kind, Version version, String ofServer, TestCluster unstarted)
+            throws IOException, InterruptedException {
+        return start(kind, version, ofServer, () -> {
+            unstarted.startAll();
+            unstarted.awaitReady();
+            return unstarted;
+        });
+    }
+
+    private interface ClusterStart {
+        TestCluster run() throws IOException;
+    }
+
+    private static LinkedCluster start(Kind kind, Version version, String ofServer, ClusterStart clusterStart)
             throws IOException, InterruptedException {
         ReferenceServer reference = ReferenceServer.start(version, "reference", ofServer);
         AutoCloseable started = reference;
         try {
-            LinkedCluster linked =
-                    new LinkedCluster(kind, reference, TestCluster.startWith(ofNode, size, streamingSettings));
+            LinkedCluster linked = new LinkedCluster(kind, reference, clusterStart.run());
             started = linked;
             linked.awaitLinks();
             return linked;
@@ -145,10 +171,42 @@ final class LinkedCluster implements AutoCloseable {
     void awaitLinks() throws IOException, InterruptedException {
         await().until(() -> kind == Kind.HUB
                 || cluster.nodes().stream()
-                        .allMatch(node -> node.page(kind.page).findValue("rtt") != null));
+                        .allMatch(this::hasOwnLink));
+        awaitService();
+    }
+
+    /** Every streaming service answers an empty connect request. */
+    void awaitService() throws IOException, InterruptedException {
         Connection probe = connect();
         await().until(() ->
                 probe.request("_STAN.discover." + cluster.clusterId(), new byte[0], Duration.ofSeconds(1)) != null);
+    }
+
+    private boolean hasOwnLink(TestNode node) {
+        JsonNode page = node.page(kind.page);
+        return (kind == Kind.SUPER_CLUSTER ? page.path("outbound_gateways") : page).findValue("rtt") != null;
+    }
+
+    /** Prepares a shared cluster for the next test. */
+    void reset() throws IOException, InterruptedException {
+        closeClients();
+        lost.clear();
+        for (TestNode node : cluster.nodes()) {
+            if (!node.isRunning()) {
+                cluster.restart(node);
+            }
+        }
+        cluster.awaitReady();
+        awaitLinks();
+    }
+
+    /** Returns the serving node, which then is a follower. */
+    TestNode awaitServingFollower() {
+        TestNode serving = awaitServingNode();
+        if (cluster.awaitLeader() == serving) {
+            cluster.transfer(cluster.awaitFollower());
+        }
+        return serving;
     }
 
     TestCluster cluster() {
@@ -183,7 +241,7 @@ final class LinkedCluster implements AutoCloseable {
     Connection connect(String url) throws IOException, InterruptedException {
         Connection connection = Nats.connect(new io.nats.client.Options.Builder()
                 .server(url)
-                .ignoreDiscoveredServers()
+                .ignoreDiscoveredServers().errorListener(new ErrorListener() {})
                 .connectionTimeout(TIMEOUT)
                 .build());
         connections.add(connection);
@@ -192,15 +250,16 @@ final class LinkedCluster implements AutoCloseable {
 
     /** A streaming session at the real server. */
     StreamingConnection open(String clientId) throws IOException, InterruptedException {
-        return NatsStreaming.connect(
+        StreamingConnection session = NatsStreaming.connect(
                 cluster.clusterId(),
                 clientId,
                 new Options.Builder()
                         .natsConn(connect())
                         .connectWait(TIMEOUT)
                         .pubAckWait(TIMEOUT)
-                        .connectionLostHandler((session, cause) -> lost.add(clientId))
-                        .build());
+                        .connectionLostHandler((session, cause) -> lost.add(clientId)).build());
+ sessions.add(session);
+ return session;
     }
 
     /** The IDs of the clients that have lost their session. */
@@ -212,9 +271,22 @@ final class LinkedCluster implements AutoCloseable {
     public void close() throws IOException, InterruptedException {
         try (reference;
                 cluster) {
-            for (Connection connection : connections) {
-                connection.close();
+            closeClients();
+        }
+    }
+
+    private void closeClients() throws InterruptedException {
+        for (StreamingConnection session : sessions) {
+            try {
+                session.close();
+            } catch (IOException | TimeoutException e) {
+                // the test has failed, and has left the cluster without service
             }
         }
+        sessions.clear();
+        for (Connection connection : connections) {
+            connection.close();
+        }
+        connections.clear();
     }
 }

@@ -63,6 +63,11 @@ final class ProxiedLinks implements AutoCloseable {
         return "advertise: \"127.0.0.1:" + port + "\"";
     }
 
+    /** The proxy through which the requests of the real server's clients reach a node. */
+    TcpProxy ofRequestsTo(int index) {
+        return (kind.hasServingNode() ? toServer : toNodes).get(index);
+    }
+
     /** Ends the links of one node. */
     void cut(int index) {
         toServer.get(index).cut();

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import java.util.TreeMap;
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -29,6 +31,13 @@ final class Received implements MessageHandler {
         return messages.stream()
                 .map(message -> new String(message.getData(), UTF_8))
                 .toList();
+    }
+
+    /** The text of each stored message once, in the order of the channel. */
+    List<String> textsBySequence() {
+        Map<Long, String> texts = new TreeMap<>();
+        messages.forEach(message -> texts.put(message.getSequence(), new String(message.getData(), UTF_8)));
+        return List.copyOf(texts.values());
     }
 
     List<Long> sequences() {

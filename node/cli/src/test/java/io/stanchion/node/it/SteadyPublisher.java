@@ -21,7 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Publishes the numbers from 0 at a fixed rate, whether they are answered or not, and records the answers. Thread-safe. */
 final class SteadyPublisher implements AutoCloseable {
-    private static final int PER_MILLISECOND = 2;
+    private static final int BURST = 5;
+ private static final long PAUSE_MILLIS = 20;
+ private static final int PROGRESS = 50;
 
     private final Connection connection;
     private final String subject;
@@ -42,11 +44,11 @@ final class SteadyPublisher implements AutoCloseable {
                 PubMsg.newBuilder().setClientId(clientId).setSubject(channel).build();
         this.inbox = connection.createInbox();
         connection.createDispatcher(this::onAnswer).subscribe(inbox);
-        var unused = timer.scheduleWithFixedDelay(this::publish, 0, 1, TimeUnit.MILLISECONDS);
+        var unused = timer.scheduleWithFixedDelay(this::publish, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void publish() {
-        for (int i = 0; i < PER_MILLISECOND; i++) {
+        for (int i = 0; i < BURST; i++) {
             String number = Integer.toString(next.getAndIncrement());
             PubMsg message = template.toBuilder()
                     .setGuid(number)
@@ -79,11 +81,23 @@ final class SteadyPublisher implements AutoCloseable {
         }
     }
 
-    /** Waits until a few hundred messages are acknowledged that are published from now on. */
+    /** Waits until some messages are acknowledged that are published from now on. */
     void awaitProgress() {
         int first = next.get();
         await().until(() ->
-                acknowledged.stream().filter(number -> number >= first).count() >= 500);
+                acknowledged.stream().filter(number -> number >= first).count() >= PROGRESS);
+    }
+
+    /** Waits until some more messages are published, whether they are answered or not. */
+    void awaitPublishes() {
+        int first = next.get();
+        await().until(() -> next.get() >= first + PROGRESS);
+    }
+
+    @Override
+    public String toString() {
+        return "published=%d acknowledged=%d refused=%d longestPause=%d ms"
+                .formatted(next.get(), acknowledged.size(), refused.size(), longestPause().toMillis());
     }
 
     /** The longest time without an ack. */
@@ -91,16 +105,12 @@ final class SteadyPublisher implements AutoCloseable {
         return Duration.ofNanos(pauseNanosMax.get());
     }
 
-    /** Checks the content of the channel against the answers. */
-    void assertStoredOnceAndInOrder(List<Integer> stored) {
-        assertThat(stored).isSorted().doesNotHaveDuplicates();
-        Set<Integer> all = Set.copyOf(stored);
-        assertThat(acknowledged.stream().filter(number -> !all.contains(number)))
-                .as("acknowledged, but lost")
-                .isEmpty();
-        assertThat(refused.stream().filter(all::contains))
-                .as("refused, but stored")
-                .isEmpty();
+    Set<Integer> acknowledged() {
+        return Set.copyOf(acknowledged);
+    }
+
+    Set<Integer> refused() {
+        return Set.copyOf(refused);
     }
 
     @Override

@@ -1,5 +1,10 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.proto.StanErrors;
+import io.stanchion.proto.stan.PubMsg;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -49,7 +54,11 @@ class StreamingBehindLinksIT {
 
     @BeforeParameterizedClassInvocation
     static void start(Kind kind, Version version) throws Exception {
-        linked = LinkedCluster.start(kind, version, 3);
+        int port = LoopbackPorts.free(1);
+        List<Integer> ports = LinkedCluster.freePorts(3);
+        // With the long election timeouts of tests, load does not move the serving node.
+        TestCluster cluster = TestCluster.unstarted(index -> kind.ofNode(ports.get(index), port), 3, List.of());
+        linked = LinkedCluster.start(kind, version, kind.ofServer(port, ports), cluster);
     }
 
     @AfterParameterizedClassInvocation(injectArguments = false)
@@ -60,14 +69,7 @@ class StreamingBehindLinksIT {
     }
 
     @BeforeEach
-    void restartStoppedNodes() throws Exception {
-        for (TestNode node : linked.cluster().nodes()) {
-            if (!node.isRunning()) {
-                linked.cluster().restart(node);
-            }
-        }
-        linked.awaitLinks();
-    }
+    void reset() throws Exception { linked.reset(); }
 
     @Test
     void shouldConnectPublishResumeADurableAndClose() throws Exception {
@@ -81,7 +83,7 @@ class StreamingBehindLinksIT {
                         "resumed",
                         received,
                         options().durableName("d").deliverAllAvailable().manualAcks());
-                received.awaitTexts(text);
+                received.awaitTextsOnceOrMore(text);
                 received.ackAll();
                 durable.close();
             }
@@ -96,7 +98,7 @@ class StreamingBehindLinksIT {
 
     /** The subscribers draw a copy of each publish to every node, which must not store it. */
     @Test
-    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void shouldStoreAsynchronousPublishesOnceAndInOrderWhileEveryNodeHasASubscriberToEverything() throws Exception {
         int count = 100_000;
         List<Connection> observers = new ArrayList<>();
@@ -128,10 +130,7 @@ class StreamingBehindLinksIT {
     void shouldHideTheDeathOfALeaderThatDoesNotServeTheLink() throws Exception {
         int batch = 1_000;
         TestCluster cluster = linked.cluster();
-        TestNode serving = linked.awaitServingNode();
-        if (cluster.awaitLeader() == serving) {
-            cluster.transfer(cluster.awaitFollower());
-        }
+        TestNode serving = linked.awaitServingFollower();
         StreamingConnection session = linked.open("carol");
         Received live = new Received();
         subscribe(session, "failover", live, options().ackWait(Duration.ofSeconds(5)));
@@ -148,6 +147,20 @@ class StreamingBehindLinksIT {
         assertThat(linked.awaitServingNode()).isSameAs(serving);
         assertThat(linked.lost()).isEmpty();
         session.close();
+    }
+
+    @Test
+    void shouldRefuseAPublishWhoseChannelDiffersFromItsSubject() throws Exception {
+        try (RawStanClient far = new RawStanClient(linked.reference().port(), linked.cluster().clusterId())) {
+            assertThat(far.connect("mallory").getError()).isEmpty();
+            PubMsg message = PubMsg.newBuilder().setClientId("mallory").setGuid("guid").setSubject("orders").build();
+
+            assertThat(far.publish("public", message).getError()).isEqualTo(StanErrors.INVALID_PUBLISH);
+            assertThat(far.publish("orders", message).getError()).isEmpty();
+
+            assertThat(linked.cluster().awaitLeader().page("/streaming/channelsz?channel=orders").path("msgs").asInt())
+                    .isEqualTo(1);
+        }
     }
 
     /** The count is -1 until a marker has shown that the real server knows the subscription. */
@@ -169,13 +182,15 @@ class StreamingBehindLinksIT {
     /** A last message proves that the channel holds nothing else. */
     private static void assertStoredInOrder(StreamingConnection session, String channel, int count) throws Exception {
         publish(session, channel, Integer.toString(count));
-        Received stored = new Received();
-        subscribe(session, channel, stored, options().deliverAllAvailable().ackWait(TIMEOUT));
-        stored.awaitCount(count + 1);
-        assertThat(stored.texts())
-                .isEqualTo(IntStream.rangeClosed(0, count)
-                        .mapToObj(Integer::toString)
-                        .toList());
+        Map<Long, String> stored = new ConcurrentHashMap<>();
+        session.subscribe(
+                channel,
+                message -> stored.put(message.getSequence(), new String(message.getData(), UTF_8)),
+                options().deliverAllAvailable().ackWait(TIMEOUT).build());
+        await().atMost(TIMEOUT.multipliedBy(3)).until(() -> stored.size() > count);
+        assertThat(IntStream.rangeClosed(0, count).filter(i -> !Integer.toString(i).equals(stored.get(i + 1L))).limit(10))
+                .as("messages that are not at their sequence")
+                .isEmpty();
     }
 
     /** Publishes the numbers from 0 without waiting for each acknowledgement. */

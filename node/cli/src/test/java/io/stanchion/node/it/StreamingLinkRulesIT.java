@@ -97,45 +97,27 @@ class StreamingLinkRulesIT {
         }
     }
 
+    /** The rival is a nats-streaming-server at the real server. It starts while the links are cut, because it would refuse to start next to us. */
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldRefuseAPublishWhoseChannelDiffersFromItsSubject(Kind kind, Version version) throws Exception {
-        try (LinkedCluster linked = LinkedCluster.start(kind, version, 1);
-                RawStanClient far = client(linked, linked.reference().port())) {
-            open(far, "alice").publish("orders", "stored");
-            PubMsg disguised = PubMsg.newBuilder()
-                    .setClientId("alice")
-                    .setGuid("guid")
-                    .setSubject("orders")
-                    .build();
-
-            assertThat(far.publish("public", disguised).getError()).isEqualTo(StanErrors.INVALID_PUBLISH);
-            assertThat(linked.cluster().awaitLeader().storedMessages()).isEqualTo(1);
-        }
-    }
-
-    /** The rival is nats-streaming-server. It starts while the links are cut, because it would refuse to start next to us. */
-    @ParameterizedTest
-    @EnumSource(Kind.class)
-    void shouldReportARivalAndStoreNothingInBoth(Kind kind) throws Exception {
+    void shouldReportARivalAndStoreNothingInBoth(Kind kind, Version version) throws Exception {
         try (ProxiedLinks links = new ProxiedLinks(kind);
                 TestCluster cluster = TestCluster.startWith(links::ofNode, ProxiedLinks.NODES, List.of());
                 StanClients near = new StanClients(cluster)) {
             links.cutAll();
-            String settings = links.ofServer() + "streaming { id: \"%s\" }".formatted(cluster.clusterId());
-            try (ReferenceServer rival = ReferenceServer.start(Version.V2_9, "rival", settings)) {
+            String streaming = "streaming { id: \"%s\", nats_server_url: \"%s\" }";
+            try (ReferenceServer server = ReferenceServer.start(version, "reference", links.ofServer());
+                 ReferenceServer rival = ReferenceServer.start(Version.V2_9, "rival", streaming.formatted(cluster.clusterId(), server.url()))) {
                 links.healAll();
-                await().until(() -> cluster.nodes().stream()
-                        .anyMatch(node -> node.page(kind.page)
-                                .findValuesAsText("streaming")
-                                .contains("rival")));
-                await().until(() -> !isAnnouncedTo(rival, kind, cluster));
+                await().untilAsserted(() -> assertThat(cluster.nodes())
+   .flatMap(node -> node.page(kind.page).findValuesAsText("streaming")).containsOnly("rival"));
+                await().until(() -> !isAnnouncedTo(server, kind, cluster));
 
                 near.open("near", cluster.awaitFollower()).publish("orders", "near".getBytes(UTF_8));
                 try (StreamingConnection far = NatsStreaming.connect(
                         cluster.clusterId(),
                         "far",
-                        new Options.Builder().natsUrl(rival.url()).build())) {
+                        new Options.Builder().natsUrl(server.url()).connectWait(TIMEOUT).build())) {
                     far.publish("orders", "far".getBytes(UTF_8));
                     Received atRival = new Received();
                     far.subscribe("orders", atRival, fromFirst());

@@ -118,7 +118,12 @@ final class TestCluster implements AutoCloseable {
 
     /** None of its nodes runs yet. */
     static TestCluster unstarted(int size) throws IOException {
-        return new TestCluster(Files.createTempDirectory("stanchion-it-"), size, index -> "", List.of(), List.of());
+        return unstarted(index -> "", size, List.of());
+    }
+
+    /** The same, with the settings of {@link #startWith(IntFunction, int, List)}, and further ones in the {@code cluster} block. */
+    static TestCluster unstarted(IntFunction<String> topSettings, int size, List<String> clusterSettings) throws IOException {
+        return new TestCluster(Files.createTempDirectory("stanchion-it-"), size, topSettings, List.of(), clusterSettings);
     }
 
     private List<TestNode> plan(int size, List<String> streamingSettings, List<String> clusterSettings) {
