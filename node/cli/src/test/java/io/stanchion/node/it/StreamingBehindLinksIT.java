@@ -16,7 +16,7 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
-import io.stanchion.node.it.LinkedCluster.Kind;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
 import java.time.Duration;
@@ -47,13 +47,13 @@ class StreamingBehindLinksIT {
     private static LinkedCluster linked;
 
     @Parameter(0)
-    Kind kind;
+    LinkKind kind;
 
     @Parameter(1)
     Version version;
 
     @BeforeParameterizedClassInvocation
-    static void start(Kind kind, Version version) throws Exception {
+    static void start(LinkKind kind, Version version) throws Exception {
         int port = LoopbackPorts.free(1);
         List<Integer> ports = LinkedCluster.freePorts(3);
         // With the long election timeouts of tests, load does not move the serving node.

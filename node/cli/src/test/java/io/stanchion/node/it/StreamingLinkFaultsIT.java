@@ -9,7 +9,8 @@ import io.nats.client.Connection;
 import io.nats.streaming.Message;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
-import io.stanchion.node.it.LinkedCluster.Kind;
+import io.stanchion.testkit.LinkKind;
+import io.stanchion.testkit.ProxiedLinks;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
 import io.stanchion.testkit.TcpProxy;
@@ -50,7 +51,7 @@ class StreamingLinkFaultsIT {
     private static LinkedCluster linked;
 
     @Parameter(0)
-    Kind kind;
+    LinkKind kind;
 
     @Parameter(1)
     Version version;
@@ -61,7 +62,7 @@ class StreamingLinkFaultsIT {
     }
 
     @BeforeParameterizedClassInvocation
-    static void start(Kind kind, Version version) throws Exception {
+    static void start(LinkKind kind, Version version) throws Exception {
         links = new ProxiedLinks(kind);
         TestCluster cluster = TestCluster.unstarted(
                 links::ofNode, ProxiedLinks.NODES, List.of(TestCluster.QUICK_FAILOVER, ProxiedPeers.LISTEN));
