@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,13 +51,17 @@ public final class NodeProcess implements AutoCloseable {
     /** From its next start on, the node has other peer ports on the same host. Only its own configuration changes. */
     public void changePeerPorts() {
         NodePlan moved = plan.onPeerPort(LoopbackPorts.free(2));
+        changeConfiguration(text -> text.replace(plan.peer(), moved.peer()));
+        plan = moved;
+    }
+
+    /** Takes effect at the next start. */
+    public void changeConfiguration(UnaryOperator<String> change) {
         try {
-            String configuration = Files.readString(plan.configFile());
-            Files.writeString(plan.configFile(), configuration.replace(plan.peer(), moved.peer()));
+            Files.writeString(plan.configFile(), change.apply(Files.readString(plan.configFile())));
         } catch (IOException e) {
             throw new ClusterException("cannot rewrite " + plan.configFile() + ": " + e.getMessage(), e);
         }
-        plan = moved;
     }
 
     /**

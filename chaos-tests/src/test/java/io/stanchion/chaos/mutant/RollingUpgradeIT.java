@@ -1,6 +1,7 @@
 package io.stanchion.chaos.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,9 +17,14 @@ import io.stanchion.chaos.workload.StreamingSession;
 import io.stanchion.node.cli.command.AdminCommand;
 import io.stanchion.proto.command.CommandProto.CommandCase;
 import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.testkit.LinkKind;
+import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.Soak;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +72,7 @@ class RollingUpgradeIT {
         @SuppressWarnings("UnusedVariable") // what is assigned to it is returned
         static void exit(@Advice.Return(readOnly = false) List<String> versions) {
             versions = new ArrayList<>(versions);
- versions.add("9.0.0");
+            versions.add("9.0.0");
         }
     }
 
@@ -108,6 +114,38 @@ class RollingUpgradeIT {
         assertThat(c.awaitTermination(LIMIT)).as("there is no way back").isNotZero();
         assertThat(c.logTail()).contains("the cluster uses what is new in version 9.0.0");
         assertThat(admin(a, 0, "publish", "orders", "hello")).contains("published 1 message");
+    }
+
+    /** The version before links. */
+    static final class FirstLevelOnly {
+        private FirstLevelOnly() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // as above
+        static void exit(@Advice.Return(readOnly = false) List<String> versions) {
+            versions = versions.subList(0, FeatureLevel.FIRST);
+        }
+    }
+
+    @Test
+    void shouldServeClientsButOpenLinksOnlyWhenAllNodesSupportThem() throws Exception {
+        String levels = FeatureLevel.class.getName();
+        String older =
+                AgentJar.optionFor(directory, levels, Weaver.weave(levels, Map.of("versions", FirstLevelOnly.class)));
+        int leafPort = LoopbackPorts.free(1);
+        a.changeConfiguration(text -> text + "leafnodes { %s }".formatted(LinkKind.listen(leafPort)));
+        c.change(Installation.launcher(), Map.of("STANCHION_JAVA_OPTS", older));
+        cluster.startAll();
+
+        await().atMost(LIMIT).until(() -> Files.readString(a.logFile()).contains("Server is ready"));
+        assertThat(Files.readString(a.logFile())).containsPattern("links to other servers stay closed: .* node c ");
+        assertThatThrownBy(() -> new Socket(a.host(), leafPort).close()).isInstanceOf(ConnectException.class);
+
+        cluster.awaitReady(LIMIT);
+        restart(c, Map.of());
+        await().atMost(LIMIT)
+                .ignoreException(ConnectException.class)
+                .untilAsserted(() -> new Socket(a.host(), leafPort).close());
     }
 
     @Test

@@ -17,8 +17,9 @@ public final class TcpProxy implements AutoCloseable {
     private enum State {
         OPEN,
         STALLED,
- ABANDONED,
- CUT }
+        ABANDONED,
+        CUT
+    }
 
     private final ServerSocket listener;
     private final InetSocketAddress targetAddress;
@@ -26,7 +27,9 @@ public final class TcpProxy implements AutoCloseable {
     private State state = State.OPEN;
 
     private TcpProxy(int port, InetSocketAddress targetAddress) throws IOException {
- this.listener = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress()); this.targetAddress = targetAddress; }
+        this.listener = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
+        this.targetAddress = targetAddress;
+    }
 
     /** The target need not listen yet. */
     public static TcpProxy to(int targetPort) throws IOException {
@@ -116,7 +119,9 @@ public final class TcpProxy implements AutoCloseable {
             InputStream in = from.getInputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 awaitEndOfStall();
-                if (!to.isOutputShutdown()) { to.getOutputStream().write(buffer, 0, count); }
+                if (!to.isOutputShutdown()) {
+                    to.getOutputStream().write(buffer, 0, count);
+                }
             }
         } catch (IOException e) {
             // one side is gone; the other side learns of it below

@@ -162,7 +162,8 @@ final class SubscribeRequests implements Subscriber {
     private void onFirstReply(SubscriptionRequest request, ReplyProto reply, String ackInbox, Caller caller) {
         String inbox = reply.getSubscribe().getRegisteredInbox();
         if (StanSubjects.isInbox(Subject.of(inbox)) && isForsaken(Subject.of(inbox), caller)) {
-            long waitMillis = caller.link() == null ? LivenessProbe.INTEREST_MILLIS : StanService.DUPLICATE_CHECK_MILLIS;
+            long waitMillis =
+                    caller.link() == null ? LivenessProbe.INTEREST_MILLIS : StanService.DUPLICATE_CHECK_MILLIS;
             timers.schedule(waitMillis, () -> onRetryReply(request, reply, ackInbox, caller));
         } else {
             onReply(request, reply, ackInbox, caller);
@@ -183,7 +184,8 @@ final class SubscribeRequests implements Subscriber {
 
     /** The durable is in the session of the caller. Behind a link, its inbox is therefore announced on a link of this node, and not by a peer. */
     private boolean isForsaken(Subject inbox, Caller caller) {
-        return bus.isInterestKnown() && (caller.link() != null || allNodesInTouch.getAsBoolean())
+        return bus.isInterestKnown()
+                && (caller.link() != null || allNodesInTouch.getAsBoolean())
                 && bus.destination(inbox, Message.recipientOf(caller.login())) == null;
     }
 

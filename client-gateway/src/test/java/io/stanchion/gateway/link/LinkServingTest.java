@@ -182,7 +182,8 @@ class LinkServingTest {
 
         node.context.facts().setPeer("b", Map.of(Topic.SERVICE_PERIOD, List.of("link.4 hubs of account $G")));
 
-        await().untilAsserted(() -> assertThat(node.router.destination(inbox, null)).isNotNull().isNotSameAs(before));
+        await().untilAsserted(() ->
+                assertThat(node.router.destination(inbox, null)).isNotNull().isNotSameAs(before));
     }
 
     @Test
@@ -193,7 +194,9 @@ class LinkServingTest {
         hub.wire.write(hub.takePongs());
 
         await().untilAsserted(() -> assertThat(node.context.facts().ofAll(Topic.SERVICE_PERIOD))
-                .singleElement().asString().endsWith(".3 hubs of account $G"));
+                .singleElement()
+                .asString()
+                .endsWith(".3 hubs of account $G"));
 
         serving.assign(name -> 0);
         await().until(() -> node.context.facts().ofAll(Topic.SERVICE_PERIOD).isEmpty());

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.stan;
 
-import io.stanchion.gateway.core.Scope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -8,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.Publication;
 import io.stanchion.proto.Login;
@@ -269,7 +269,9 @@ class LinkRequestsTest {
         stan.ask(SUB, SUBSCRIBE.toBuilder().setDurableName("d").build(), new StubLink(0, 1));
         stan.log.answer(ReplyProto.newBuilder()
                 .setRefusal(Refusals.of(Refusal.Code.DUPLICATE_DURABLE))
-                .setSubscribe(SubscribeReply.newBuilder().setRegisteredInbox("_INBOX.far").setRegisteredAckInbox("_INBOX.acks"))
+                .setSubscribe(SubscribeReply.newBuilder()
+                        .setRegisteredInbox("_INBOX.far")
+                        .setRegisteredAckInbox("_INBOX.acks"))
                 .build());
     }
 

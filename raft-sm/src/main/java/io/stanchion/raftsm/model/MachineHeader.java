@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.raftsm.model.version.LogOrigin;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.model.limits.PatternLimits;
@@ -10,6 +9,7 @@ import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.StoredRow;
 import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.raftsm.model.version.LogOrigin;
 import io.stanchion.raftsm.model.version.NewerVersionException;
 
 /** The scalar part of the replicated state: clock, ID counters and settings. */
@@ -137,7 +137,7 @@ final class MachineHeader extends StoredRow {
     protected ByteString value() {
         return record().setMemoryBytes(memoryBytes)
                 .setOriginNanos(origin.firstEntryNanos())
-.setRestoredNanos(origin.restoredNanos())
+                .setRestoredNanos(origin.restoredNanos())
                 .build()
                 .toByteString();
     }

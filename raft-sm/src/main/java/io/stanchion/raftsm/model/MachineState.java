@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.raftsm.model.version.LogOrigin;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.OwnLimitsProto;
@@ -30,6 +29,7 @@ import io.stanchion.raftsm.model.row.LargeMessages;
 import io.stanchion.raftsm.model.row.RollingDigest;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoredRow;
+import io.stanchion.raftsm.model.version.LogOrigin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

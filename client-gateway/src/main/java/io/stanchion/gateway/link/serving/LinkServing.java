@@ -1,6 +1,5 @@
 package io.stanchion.gateway.link.serving;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.link.Link;
@@ -10,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -32,7 +32,7 @@ public final class LinkServing {
     private final Set<ServedLink> outbound = ConcurrentHashMap.newKeySet();
 
     private final RivalDetector rivals;
- private final LostAcks lostAcks;
+    private final LostAcks lostAcks;
     private volatile ToLongFunction<String> epochs = name -> 0;
     private volatile BooleanSupplier mayBeReplaced = () -> false;
 
@@ -43,8 +43,8 @@ public final class LinkServing {
     public LinkServing(NodeFacts facts, Timers timers, LongSupplier clusterNanos) {
         this.clusterNanos = clusterNanos;
         this.timers = timers;
- this.rivals = new RivalDetector(links, facts);
- this.lostAcks = new LostAcks(links, facts);
+        this.rivals = new RivalDetector(links, facts);
+        this.lostAcks = new LostAcks(links, facts);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.link.serving;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.link.serving.ServedLink.Attachment;
@@ -9,7 +8,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,11 +20,10 @@ import org.slf4j.LoggerFactory;
  */
 final class RivalDetector {
     private static final Logger log = LoggerFactory.getLogger(RivalDetector.class);
-    
 
     private final Set<ServedLink> links;
     private final NodeFacts facts;
-    
+
     private final Map<Attachment, RivalProbe> probes = new HashMap<>();
     private final Set<Attachment> found = new HashSet<>();
 
@@ -36,10 +33,7 @@ final class RivalDetector {
     RivalDetector(Set<ServedLink> links, NodeFacts facts) {
         this.links = links;
         this.facts = facts;
-        
     }
-
-    
 
     /** Any thread. */
     boolean isKnown(String key) {

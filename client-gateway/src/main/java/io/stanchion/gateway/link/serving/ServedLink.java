@@ -1,8 +1,7 @@
 package io.stanchion.gateway.link.serving;
 
-import java.util.Optional;
-import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.account.Account;
@@ -13,6 +12,7 @@ import io.stanchion.gateway.link.Link;
 import io.stanchion.proto.Login;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 

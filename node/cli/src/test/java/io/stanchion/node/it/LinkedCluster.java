@@ -1,12 +1,11 @@
 package io.stanchion.node.it;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.nats.client.ErrorListener;
-import java.util.concurrent.TimeoutException;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
+import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,7 +33,7 @@ final class LinkedCluster implements AutoCloseable {
     private final TestCluster cluster;
     private final List<Connection> connections = new ArrayList<>();
     private final List<StreamingConnection> sessions = new ArrayList<>();
- private final Queue<String> lost = new ConcurrentLinkedQueue<>();
+    private final Queue<String> lost = new ConcurrentLinkedQueue<>();
 
     private LinkedCluster(LinkKind kind, ReferenceServer reference, TestCluster cluster) {
         this.kind = kind;
@@ -72,7 +72,8 @@ final class LinkedCluster implements AutoCloseable {
             String ofServer,
             IntFunction<String> ofNode,
             int size,
-            List<String> streamingSettings) throws IOException, InterruptedException {
+            List<String> streamingSettings)
+            throws IOException, InterruptedException {
         return start(kind, version, ofServer, () -> TestCluster.startWith(ofNode, size, streamingSettings));
     }
 
@@ -117,9 +118,7 @@ final class LinkedCluster implements AutoCloseable {
     }
 
     void awaitLinks() throws IOException, InterruptedException {
-        await().until(() -> kind == LinkKind.HUB
-                || cluster.nodes().stream()
-                        .allMatch(this::hasOwnLink));
+        await().until(() -> kind == LinkKind.HUB || cluster.nodes().stream().allMatch(this::hasOwnLink));
         awaitService();
     }
 
@@ -189,7 +188,8 @@ final class LinkedCluster implements AutoCloseable {
     Connection connect(String url) throws IOException, InterruptedException {
         Connection connection = Nats.connect(new io.nats.client.Options.Builder()
                 .server(url)
-                .ignoreDiscoveredServers().errorListener(new ErrorListener() {})
+                .ignoreDiscoveredServers()
+                .errorListener(new ErrorListener() {})
                 .connectionTimeout(TIMEOUT)
                 .build());
         connections.add(connection);
@@ -205,9 +205,10 @@ final class LinkedCluster implements AutoCloseable {
                         .natsConn(connect())
                         .connectWait(TIMEOUT)
                         .pubAckWait(TIMEOUT)
-                        .connectionLostHandler((session, cause) -> lost.add(clientId)).build());
- sessions.add(session);
- return session;
+                        .connectionLostHandler((ended, cause) -> lost.add(clientId))
+                        .build());
+        sessions.add(session);
+        return session;
     }
 
     /** The IDs of the clients that have lost their session. */

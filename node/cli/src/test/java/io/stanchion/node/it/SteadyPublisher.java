@@ -10,7 +10,6 @@ import io.nats.client.Message;
 import io.stanchion.proto.stan.PubAck;
 import io.stanchion.proto.stan.PubMsg;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -22,8 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Publishes the numbers from 0 at a fixed rate, whether they are answered or not, and records the answers. Thread-safe. */
 final class SteadyPublisher implements AutoCloseable {
     private static final int BURST = 5;
- private static final long PAUSE_MILLIS = 20;
- private static final int PROGRESS = 50;
+    private static final long PAUSE_MILLIS = 20;
+    private static final int PROGRESS = 50;
 
     private final Connection connection;
     private final String subject;
@@ -97,7 +96,11 @@ final class SteadyPublisher implements AutoCloseable {
     @Override
     public String toString() {
         return "published=%d acknowledged=%d refused=%d longestPause=%d ms"
-                .formatted(next.get(), acknowledged.size(), refused.size(), longestPause().toMillis());
+                .formatted(
+                        next.get(),
+                        acknowledged.size(),
+                        refused.size(),
+                        longestPause().toMillis());
     }
 
     /** The longest time without an ack. */

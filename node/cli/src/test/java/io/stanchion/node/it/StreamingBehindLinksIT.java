@@ -1,10 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.proto.StanErrors;
-import io.stanchion.proto.stan.PubMsg;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -16,13 +11,18 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
+import io.stanchion.proto.StanErrors;
+import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.testkit.LinkKind;
+import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +69,9 @@ class StreamingBehindLinksIT {
     }
 
     @BeforeEach
-    void reset() throws Exception { linked.reset(); }
+    void reset() throws Exception {
+        linked.reset();
+    }
 
     @Test
     void shouldConnectPublishResumeADurableAndClose() throws Exception {
@@ -151,14 +153,23 @@ class StreamingBehindLinksIT {
 
     @Test
     void shouldRefuseAPublishWhoseChannelDiffersFromItsSubject() throws Exception {
-        try (RawStanClient far = new RawStanClient(linked.reference().port(), linked.cluster().clusterId())) {
+        try (RawStanClient far =
+                new RawStanClient(linked.reference().port(), linked.cluster().clusterId())) {
             assertThat(far.connect("mallory").getError()).isEmpty();
-            PubMsg message = PubMsg.newBuilder().setClientId("mallory").setGuid("guid").setSubject("orders").build();
+            PubMsg message = PubMsg.newBuilder()
+                    .setClientId("mallory")
+                    .setGuid("guid")
+                    .setSubject("orders")
+                    .build();
 
             assertThat(far.publish("public", message).getError()).isEqualTo(StanErrors.INVALID_PUBLISH);
             assertThat(far.publish("orders", message).getError()).isEmpty();
 
-            assertThat(linked.cluster().awaitLeader().page("/streaming/channelsz?channel=orders").path("msgs").asInt())
+            assertThat(linked.cluster()
+                            .awaitLeader()
+                            .page("/streaming/channelsz?channel=orders")
+                            .path("msgs")
+                            .asInt())
                     .isEqualTo(1);
         }
     }
@@ -188,7 +199,9 @@ class StreamingBehindLinksIT {
                 message -> stored.put(message.getSequence(), new String(message.getData(), UTF_8)),
                 options().deliverAllAvailable().ackWait(TIMEOUT).build());
         await().atMost(TIMEOUT.multipliedBy(3)).until(() -> stored.size() > count);
-        assertThat(IntStream.rangeClosed(0, count).filter(i -> !Integer.toString(i).equals(stored.get(i + 1L))).limit(10))
+        assertThat(IntStream.rangeClosed(0, count)
+                        .filter(i -> !Integer.toString(i).equals(stored.get(i + 1L)))
+                        .limit(10))
                 .as("messages that are not at their sequence")
                 .isEmpty();
     }

@@ -165,7 +165,8 @@ class StreamingLinkFaultsIT {
         String name = newName();
         TestNode serving = linked.awaitServingFollower();
         try (StanClients near = new StanClients(linked.cluster())) {
-            StreamingConnection publisher = near.open(newName(), linked.cluster().awaitLeader());
+            StreamingConnection publisher =
+                    near.open(newName(), linked.cluster().awaitLeader());
             Received received = new Received();
             linked.open(name).subscribe(name, received, options().manualAcks().build());
 
@@ -183,7 +184,8 @@ class StreamingLinkFaultsIT {
     void shouldKeepTheSessionAndRedeliverAtOnceAfterTheLinkWasAwayForFiveSeconds() throws Exception {
         String name = newName();
         try (StanClients near = new StanClients(linked.cluster())) {
-            StreamingConnection publisher = near.open(newName(), linked.cluster().awaitLeader());
+            StreamingConnection publisher =
+                    near.open(newName(), linked.cluster().awaitLeader());
             StreamingConnection session = linked.open(name);
             Received received = new Received();
             session.subscribe(name, received, options().manualAcks().build());
@@ -217,13 +219,12 @@ class StreamingLinkFaultsIT {
         StreamingConnection session = linked.open(name);
         Received live = new Received();
         session.subscribe(name, live, options().ackWait(Duration.ofSeconds(5)).build());
-        SteadyPublisher publisher =
-                new SteadyPublisher(session.getNatsConnection(), linked.cluster().clusterId(), name, name);
+        SteadyPublisher publisher = new SteadyPublisher(
+                session.getNatsConnection(), linked.cluster().clusterId(), name, name);
         try (publisher) {
             publisher.awaitProgress();
             fault.inject(publisher);
             publisher.awaitProgress();
-            
         }
         log.info("{} {}: {}", kind, version, publisher);
 
@@ -245,7 +246,9 @@ class StreamingLinkFaultsIT {
             Received stored = new Received();
             reader.subscribe(channel, stored, options().deliverAllAvailable().build());
             await().until(() -> stored.texts().contains(END));
-            return stored.textsBySequence().stream().filter(text -> !text.equals(END)).toList();
+            return stored.textsBySequence().stream()
+                    .filter(text -> !text.equals(END))
+                    .toList();
         }
     }
 

@@ -12,7 +12,6 @@ import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.proto.StanErrors;
-import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ProxiedLinks;
@@ -108,17 +107,22 @@ class StreamingLinkRulesIT {
             links.cutAll();
             String streaming = "streaming { id: \"%s\", nats_server_url: \"%s\" }";
             try (ReferenceServer server = ReferenceServer.start(version, "reference", links.ofServer());
-                 ReferenceServer rival = ReferenceServer.start(Version.V2_9, "rival", streaming.formatted(cluster.clusterId(), server.url()))) {
+                    ReferenceServer rival = ReferenceServer.start(
+                            Version.V2_9, "rival", streaming.formatted(cluster.clusterId(), server.url()))) {
                 links.healAll();
                 await().untilAsserted(() -> assertThat(cluster.nodes())
-   .flatMap(node -> node.page(kind.page).findValuesAsText("streaming")).containsOnly("rival"));
+                        .flatMap(node -> node.page(kind.page).findValuesAsText("streaming"))
+                        .containsOnly("rival"));
                 await().until(() -> !isAnnouncedTo(server, kind, cluster));
 
                 near.open("near", cluster.awaitFollower()).publish("orders", "near".getBytes(UTF_8));
                 try (StreamingConnection far = NatsStreaming.connect(
                         cluster.clusterId(),
                         "far",
-                        new Options.Builder().natsUrl(server.url()).connectWait(TIMEOUT).build())) {
+                        new Options.Builder()
+                                .natsUrl(server.url())
+                                .connectWait(TIMEOUT)
+                                .build())) {
                     far.publish("orders", "far".getBytes(UTF_8));
                     Received atRival = new Received();
                     far.subscribe("orders", atRival, fromFirst());

@@ -122,8 +122,10 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** The same, with the settings of {@link #startWith(IntFunction, int, List)}, and further ones in the {@code cluster} block. */
-    static TestCluster unstarted(IntFunction<String> topSettings, int size, List<String> clusterSettings) throws IOException {
-        return new TestCluster(Files.createTempDirectory("stanchion-it-"), size, topSettings, List.of(), clusterSettings);
+    static TestCluster unstarted(IntFunction<String> topSettings, int size, List<String> clusterSettings)
+            throws IOException {
+        return new TestCluster(
+                Files.createTempDirectory("stanchion-it-"), size, topSettings, List.of(), clusterSettings);
     }
 
     private List<TestNode> plan(int size, List<String> streamingSettings, List<String> clusterSettings) {

@@ -1,15 +1,15 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.raftsm.model.version.FeatureLevel;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.TickProto;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 

@@ -228,7 +228,10 @@ final class ClusterMember {
         everySecond("watching the space of the group", space::poll);
         everySecond("watching the members", newQuorumMonitor());
         var unusedLevels = timers.scheduleWithFixedDelay(
- new PeriodicTask("watching the versions of the members", level::poll), 0, LEVEL_POLL_MILLIS, TimeUnit.MILLISECONDS);
+                new PeriodicTask("watching the versions of the members", level::poll),
+                0,
+                LEVEL_POLL_MILLIS,
+                TimeUnit.MILLISECONDS);
         everySecond("broadcasting the time", links::broadcastTime);
         everySecond("comparing replicas", comparison::tick);
         var unused = timers.scheduleWithFixedDelay(

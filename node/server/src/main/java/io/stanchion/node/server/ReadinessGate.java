@@ -1,6 +1,5 @@
 package io.stanchion.node.server;
 
-import org.jspecify.annotations.Nullable;
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.cluster.ClusterLinks;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +64,7 @@ final class ReadinessGate {
     private boolean isOver;
     private boolean areLinksOpen;
     private boolean hasWaitedLong;
- private @Nullable Long linksDeadlineNanos;
+    private @Nullable Long linksDeadlineNanos;
     private long nextWordNanos = System.nanoTime() + FIRST_WORD_NANOS;
 
     /** @param onOpen called when the port has opened */
@@ -198,7 +198,9 @@ final class ReadinessGate {
             openLinks();
         } else {
             var unused = timers.schedule(
-                    new PeriodicTask("opening the links", this::openLinksWhenReady), SLOW_POLL_MILLIS, TimeUnit.MILLISECONDS);
+                    new PeriodicTask("opening the links", this::openLinksWhenReady),
+                    SLOW_POLL_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
     }
 

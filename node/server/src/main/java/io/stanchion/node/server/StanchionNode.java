@@ -1,6 +1,5 @@
 package io.stanchion.node.server;
 
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
@@ -28,6 +27,7 @@ import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.node.system.SystemServices;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -122,7 +122,7 @@ public final class StanchionNode implements AutoCloseable {
                         clients.gateway(),
                         links.facts(),
                         () -> replica.machine().view().foundedNanos(),
- () -> member.level().rejectionReason(FeatureLevel.LINKS)));
+                        () -> member.level().rejectionReason(FeatureLevel.LINKS)));
         this.linkAssigner = newLinkAssigner();
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),

@@ -1,12 +1,12 @@
 package io.stanchion.raftsm.model.view;
 
-import io.stanchion.raftsm.model.version.LogOrigin;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.row.StoredRow;
+import io.stanchion.raftsm.model.version.LogOrigin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

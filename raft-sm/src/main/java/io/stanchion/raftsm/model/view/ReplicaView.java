@@ -23,7 +23,7 @@ public interface ReplicaView {
     List<LinkAssignment> linkAssignments();
 
     /** See {@link io.stanchion.raftsm.model.version.LogOrigin#foundedNanos}. The same on all replicas; 0 until the first entry is applied. */
- long foundedNanos();
+    long foundedNanos();
 
     /** The settings in force. They come from the leader, and may differ from this node's configuration. */
     ReplicatedSettings settings();

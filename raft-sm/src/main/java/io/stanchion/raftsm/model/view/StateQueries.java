@@ -28,7 +28,8 @@ public final class StateQueries {
         return state.settings();
     }
 
-    public long foundedNanos() { return state.origin().foundedNanos();
+    public long foundedNanos() {
+        return state.origin().foundedNanos();
     }
 
     /** Scans all owners, unless {@code holdersMax} is 0. */

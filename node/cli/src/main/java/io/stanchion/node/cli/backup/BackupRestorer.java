@@ -1,8 +1,5 @@
 package io.stanchion.node.cli.backup;
 
-import java.util.concurrent.TimeUnit;
-import io.stanchion.raftsm.store.StoreSettings;
-import io.stanchion.raftsm.store.Store;
 import io.stanchion.node.cluster.membership.RestoredDirectory;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
@@ -12,6 +9,8 @@ import io.stanchion.node.storage.DurableFile;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.Store;
+import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -19,6 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**

@@ -1,7 +1,5 @@
 package io.stanchion.node.cli.backup;
 
-import io.stanchion.raftsm.store.DatabaseCopy;
-import io.stanchion.raftsm.model.version.LogOrigin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +12,9 @@ import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectoryLock;
 import io.stanchion.node.storage.LogCheck;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.version.LogOrigin;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.raftsm.store.DatabaseCopy;
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -145,8 +145,6 @@ public final class LinkAssigner {
         return own;
     }
 
-    
-
     /** A leader that is cut off finds all others silent. */
     private boolean isSilent(String nodeId) {
         return group.isSilent(nodeId) && raft.isHeardByMajority();

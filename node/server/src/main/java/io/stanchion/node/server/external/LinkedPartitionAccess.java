@@ -44,7 +44,8 @@ public final class LinkedPartitionAccess implements ClientAccess {
 
     /** A check without any link would pass whatever the other partitions have. */
     private boolean mayCheck() {
-        return dialled.isDone() && (claim.isServable() || waitedAlone.isDone() || router.isAnnouncedByLink(claim.checkSubject()));
+        return dialled.isDone()
+                && (claim.isServable() || waitedAlone.isDone() || router.isAnnouncedByLink(claim.checkSubject()));
     }
 
     /** The links have opened. The leader begins its check when the other servers have had time to connect. */

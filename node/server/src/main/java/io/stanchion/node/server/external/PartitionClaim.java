@@ -1,8 +1,8 @@
 package io.stanchion.node.server.external;
 
-import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.MessageBus;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.partition.Overlap;
@@ -78,7 +78,7 @@ public final class PartitionClaim implements AutoCloseable {
             },
             new ThreadPoolExecutor.DiscardPolicy());
     private final Subject checkSubject;
- private final OverlapCheck check;
+    private final OverlapCheck check;
     private final Interest answers;
     private final CountDownLatch firstDecision = new CountDownLatch(1);
 
@@ -104,7 +104,7 @@ public final class PartitionClaim implements AutoCloseable {
         this.configured = configured;
         this.node = node;
         this.checkSubject = Subject.of(subjects.partitions());
- this.check = new OverlapCheck(subjects, nats, Timers.of(thread), node.serverId());
+        this.check = new OverlapCheck(subjects, nats, Timers.of(thread), node.serverId());
         this.answers = OverlapResponder.start(subjects, nats, thread, node.serverId(), new OwnChannels());
     }
 

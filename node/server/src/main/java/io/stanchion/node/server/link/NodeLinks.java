@@ -1,6 +1,5 @@
 package io.stanchion.node.server.link;
 
-import java.util.function.Supplier;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.link.NodeFacts.Topic;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +25,7 @@ public final class NodeLinks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeLinks.class);
 
     private final ClusterIdentity identity;
- private final Supplier<String> missingFeature;
+    private final Supplier<String> missingFeature;
     private final NodeFacts facts;
     private final LinkContext context;
     private final ServerLinks links;
@@ -43,8 +43,14 @@ public final class NodeLinks implements AutoCloseable {
      * @param missingFeature why the cluster cannot have links yet; empty once all nodes support them
      * @throws IOException if a port is in use, or a certificate is unusable
      */
-    public NodeLinks(NodeConfig node, NatsServer server, NodeFacts facts, LongSupplier foundedNanos, Supplier<String> missingFeature) throws IOException {
- this.missingFeature = missingFeature;
+    public NodeLinks(
+            NodeConfig node,
+            NatsServer server,
+            NodeFacts facts,
+            LongSupplier foundedNanos,
+            Supplier<String> missingFeature)
+            throws IOException {
+        this.missingFeature = missingFeature;
         this.config = node.links();
         this.identity =
                 new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), foundedNanos);
@@ -103,7 +109,9 @@ public final class NodeLinks implements AutoCloseable {
         try {
             if (!isStopping && (config.isOn() || changed.isOn())) {
                 String missing = config.isOn() ? "" : missingPrecondition();
- if (!missing.isEmpty()) { throw new IOException("links cannot be added yet: " + missing); }
+                if (!missing.isEmpty()) {
+                    throw new IOException("links cannot be added yet: " + missing);
+                }
                 links.reconfigure(changed);
                 config = changed;
             }
