@@ -3,11 +3,14 @@ package io.stanchion.node.it;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
+import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
@@ -17,58 +20,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
 /** A cluster that is linked to a real NATS server, and the clients of that server. Used by one test thread. */
 final class LinkedCluster implements AutoCloseable {
-    /** What the cluster is to the real server. */
-    enum Kind {
-        HUB("/leafz"),
-        SPOKE("/leafz"),
-        SUPER_CLUSTER("/gatewayz"),
-        ROUTE("/routez");
-
-        final String page;
-
-        Kind(String page) {
-            this.page = page;
-        }
-
-        String ofServer(int port, List<Integer> nodePorts) {
-            return switch (this) {
-                case HUB -> "leafnodes { remotes: [{ urls: %s }] }".formatted(urls(nodePorts));
-                case SPOKE -> "leafnodes { %s }".formatted(listen(port));
-                case SUPER_CLUSTER ->
-                    "gateway { name: far, %s, gateways: [{ name: near, urls: %s }] }"
-                            .formatted(listen(port), urls(nodePorts));
-                case ROUTE -> "cluster { name: near, %s }".formatted(listen(port));
-            };
-        }
-
-        String ofNode(int port, int serverPort) {
-            String server = urls(List.of(serverPort));
-            return switch (this) {
-                case HUB -> "leafnodes { %s }%n".formatted(listen(port));
-                case SPOKE -> "leafnodes { remotes: [{ urls: %s }] }%n".formatted(server);
-                case SUPER_CLUSTER ->
-                    "gateway { name: near, %s, gateways: [{ name: far, urls: %s }] }%n".formatted(listen(port), server);
-                case ROUTE ->
-                    "cluster { name: near, nats_routes: true, %s, routes: %s }%n".formatted(listen(port), server);
-            };
-        }
-    }
-
-    private final Kind kind;
+    private final LinkKind kind;
     private final ReferenceServer reference;
     private final TestCluster cluster;
     private final List<Connection> connections = new ArrayList<>();
+    private final List<StreamingConnection> sessions = new ArrayList<>();
     private final Queue<String> lost = new ConcurrentLinkedQueue<>();
 
-    private LinkedCluster(Kind kind, ReferenceServer reference, TestCluster cluster) {
+    private LinkedCluster(LinkKind kind, ReferenceServer reference, TestCluster cluster) {
         this.kind = kind;
         this.reference = reference;
         this.cluster = cluster;
@@ -76,16 +43,16 @@ final class LinkedCluster implements AutoCloseable {
 
     /** For a parameterized test: each kind with each version. */
     static Stream<Arguments> all() {
-        return Stream.of(Kind.values())
+        return Stream.of(LinkKind.values())
                 .flatMap(kind -> Stream.of(Version.values()).map(version -> Arguments.of(kind, version)));
     }
 
-    static LinkedCluster start(Kind kind, Version version, int size) throws IOException, InterruptedException {
+    static LinkedCluster start(LinkKind kind, Version version, int size) throws IOException, InterruptedException {
         return start(kind, version, size, List.of());
     }
 
     /** Returns when all links are up, and the streaming service answers the clients of the real server. */
-    static LinkedCluster start(Kind kind, Version version, int size, List<String> streamingSettings)
+    static LinkedCluster start(LinkKind kind, Version version, int size, List<String> streamingSettings)
             throws IOException, InterruptedException {
         int serverPort = LoopbackPorts.free(1);
         List<Integer> ports = freePorts(size);
@@ -100,18 +67,36 @@ final class LinkedCluster implements AutoCloseable {
 
     /** With the link settings of the caller, for the real server and for the node with each index. */
     static LinkedCluster start(
-            Kind kind,
+            LinkKind kind,
             Version version,
             String ofServer,
             IntFunction<String> ofNode,
             int size,
             List<String> streamingSettings)
             throws IOException, InterruptedException {
+        return start(kind, version, ofServer, () -> TestCluster.startWith(ofNode, size, streamingSettings));
+    }
+
+    /** Starts a cluster that the caller has configured. */
+    static LinkedCluster start(LinkKind kind, Version version, String ofServer, TestCluster unstarted)
+            throws IOException, InterruptedException {
+        return start(kind, version, ofServer, () -> {
+            unstarted.startAll();
+            unstarted.awaitReady();
+            return unstarted;
+        });
+    }
+
+    private interface ClusterStart {
+        TestCluster run() throws IOException;
+    }
+
+    private static LinkedCluster start(LinkKind kind, Version version, String ofServer, ClusterStart clusterStart)
+            throws IOException, InterruptedException {
         ReferenceServer reference = ReferenceServer.start(version, "reference", ofServer);
         AutoCloseable started = reference;
         try {
-            LinkedCluster linked =
-                    new LinkedCluster(kind, reference, TestCluster.startWith(ofNode, size, streamingSettings));
+            LinkedCluster linked = new LinkedCluster(kind, reference, clusterStart.run());
             started = linked;
             linked.awaitLinks();
             return linked;
@@ -132,23 +117,43 @@ final class LinkedCluster implements AutoCloseable {
                 .toList();
     }
 
-    static String listen(int port) {
-        return "listen: \"127.0.0.1:" + port + "\"";
-    }
-
-    static String urls(List<Integer> ports) {
-        return ports.stream()
-                .map(port -> "\"nats://127.0.0.1:" + port + "\"")
-                .collect(Collectors.joining(", ", "[", "]"));
-    }
-
     void awaitLinks() throws IOException, InterruptedException {
-        await().until(() -> kind == Kind.HUB
-                || cluster.nodes().stream()
-                        .allMatch(node -> node.page(kind.page).findValue("rtt") != null));
+        await().until(() -> kind == LinkKind.HUB || cluster.nodes().stream().allMatch(this::hasOwnLink));
+        awaitService();
+    }
+
+    /** Every streaming service answers an empty connect request. */
+    void awaitService() throws IOException, InterruptedException {
         Connection probe = connect();
         await().until(() ->
                 probe.request("_STAN.discover." + cluster.clusterId(), new byte[0], Duration.ofSeconds(1)) != null);
+    }
+
+    private boolean hasOwnLink(TestNode node) {
+        JsonNode page = node.page(kind.page);
+        return (kind == LinkKind.SUPER_CLUSTER ? page.path("outbound_gateways") : page).findValue("rtt") != null;
+    }
+
+    /** Prepares a shared cluster for the next test. */
+    void reset() throws IOException, InterruptedException {
+        closeClients();
+        lost.clear();
+        for (TestNode node : cluster.nodes()) {
+            if (!node.isRunning()) {
+                cluster.restart(node);
+            }
+        }
+        cluster.awaitReady();
+        awaitLinks();
+    }
+
+    /** Returns the serving node, which then is a follower. */
+    TestNode awaitServingFollower() {
+        TestNode serving = awaitServingNode();
+        if (cluster.awaitLeader() == serving) {
+            cluster.transfer(cluster.awaitFollower());
+        }
+        return serving;
     }
 
     TestCluster cluster() {
@@ -170,7 +175,7 @@ final class LinkedCluster implements AutoCloseable {
     }
 
     private boolean serves(TestNode node) {
-        return kind == Kind.SUPER_CLUSTER
+        return kind == LinkKind.SUPER_CLUSTER
                 ? !node.page(kind.page).path("inbound_gateways").isEmpty()
                 : node.page(kind.page).findValuesAsText("streaming").contains("served");
     }
@@ -184,6 +189,7 @@ final class LinkedCluster implements AutoCloseable {
         Connection connection = Nats.connect(new io.nats.client.Options.Builder()
                 .server(url)
                 .ignoreDiscoveredServers()
+                .errorListener(new ErrorListener() {})
                 .connectionTimeout(TIMEOUT)
                 .build());
         connections.add(connection);
@@ -192,15 +198,17 @@ final class LinkedCluster implements AutoCloseable {
 
     /** A streaming session at the real server. */
     StreamingConnection open(String clientId) throws IOException, InterruptedException {
-        return NatsStreaming.connect(
+        StreamingConnection session = NatsStreaming.connect(
                 cluster.clusterId(),
                 clientId,
                 new Options.Builder()
                         .natsConn(connect())
                         .connectWait(TIMEOUT)
                         .pubAckWait(TIMEOUT)
-                        .connectionLostHandler((session, cause) -> lost.add(clientId))
+                        .connectionLostHandler((ended, cause) -> lost.add(clientId))
                         .build());
+        sessions.add(session);
+        return session;
     }
 
     /** The IDs of the clients that have lost their session. */
@@ -212,9 +220,22 @@ final class LinkedCluster implements AutoCloseable {
     public void close() throws IOException, InterruptedException {
         try (reference;
                 cluster) {
-            for (Connection connection : connections) {
-                connection.close();
+            closeClients();
+        }
+    }
+
+    private void closeClients() throws InterruptedException {
+        for (StreamingConnection session : sessions) {
+            try {
+                session.close();
+            } catch (IOException | TimeoutException e) {
+                // the test has failed, and has left the cluster without service
             }
         }
+        sessions.clear();
+        for (Connection connection : connections) {
+            connection.close();
+        }
+        connections.clear();
     }
 }

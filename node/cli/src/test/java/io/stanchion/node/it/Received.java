@@ -8,6 +8,8 @@ import io.nats.streaming.MessageHandler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.assertj.core.api.Assertions;
 
@@ -29,6 +31,13 @@ final class Received implements MessageHandler {
         return messages.stream()
                 .map(message -> new String(message.getData(), UTF_8))
                 .toList();
+    }
+
+    /** The text of each stored message once, in the order of the channel. */
+    List<String> textsBySequence() {
+        Map<Long, String> texts = new TreeMap<>();
+        messages.forEach(message -> texts.put(message.getSequence(), new String(message.getData(), UTF_8)));
+        return List.copyOf(texts.values());
     }
 
     List<Long> sequences() {

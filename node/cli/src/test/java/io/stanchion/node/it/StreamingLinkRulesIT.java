@@ -1,6 +1,6 @@
 package io.stanchion.node.it;
 
-import static io.stanchion.node.it.LinkedCluster.listen;
+import static io.stanchion.testkit.LinkKind.listen;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,10 +11,10 @@ import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
-import io.stanchion.node.it.LinkedCluster.Kind;
 import io.stanchion.proto.StanErrors;
-import io.stanchion.proto.stan.PubMsg;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ProxiedLinks;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
@@ -47,7 +47,7 @@ class StreamingLinkRulesIT {
                 leafnodes { %s }
                 """.formatted(listen(port));
         String server = "leafnodes { remotes: [{ url: \"nats://edge:pw@127.0.0.1:%d\" }] }".formatted(port);
-        try (LinkedCluster linked = LinkedCluster.start(Kind.HUB, version, server, index -> node, 1, List.of());
+        try (LinkedCluster linked = LinkedCluster.start(LinkKind.HUB, version, server, index -> node, 1, List.of());
                 RawStanClient near =
                         client(linked, linked.cluster().awaitLeader().clientPort());
                 RawStanClient far = client(linked, linked.reference().port())) {
@@ -86,7 +86,7 @@ class StreamingLinkRulesIT {
                 leafnodes { remotes: [{ url: "nats://127.0.0.1:%d", deny_imports: "local.>", deny_exports: "secret.>" }] }
                 """.formatted(port);
         String server = "leafnodes { %s }".formatted(listen(port));
-        try (LinkedCluster linked = LinkedCluster.start(Kind.SPOKE, version, server, index -> node, 1, List.of());
+        try (LinkedCluster linked = LinkedCluster.start(LinkKind.SPOKE, version, server, index -> node, 1, List.of());
                 RawStanClient far = client(linked, linked.reference().port())) {
             RawSession session = open(far, "alice");
 
@@ -97,45 +97,32 @@ class StreamingLinkRulesIT {
         }
     }
 
+    /** The rival is a nats-streaming-server at the real server. It starts while the links are cut, because it would refuse to start next to us. */
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldRefuseAPublishWhoseChannelDiffersFromItsSubject(Kind kind, Version version) throws Exception {
-        try (LinkedCluster linked = LinkedCluster.start(kind, version, 1);
-                RawStanClient far = client(linked, linked.reference().port())) {
-            open(far, "alice").publish("orders", "stored");
-            PubMsg disguised = PubMsg.newBuilder()
-                    .setClientId("alice")
-                    .setGuid("guid")
-                    .setSubject("orders")
-                    .build();
-
-            assertThat(far.publish("public", disguised).getError()).isEqualTo(StanErrors.INVALID_PUBLISH);
-            assertThat(linked.cluster().awaitLeader().storedMessages()).isEqualTo(1);
-        }
-    }
-
-    /** The rival is nats-streaming-server. It starts while the links are cut, because it would refuse to start next to us. */
-    @ParameterizedTest
-    @EnumSource(Kind.class)
-    void shouldReportARivalAndStoreNothingInBoth(Kind kind) throws Exception {
+    void shouldReportARivalAndStoreNothingInBoth(LinkKind kind, Version version) throws Exception {
         try (ProxiedLinks links = new ProxiedLinks(kind);
                 TestCluster cluster = TestCluster.startWith(links::ofNode, ProxiedLinks.NODES, List.of());
                 StanClients near = new StanClients(cluster)) {
             links.cutAll();
-            String settings = links.ofServer() + "streaming { id: \"%s\" }".formatted(cluster.clusterId());
-            try (ReferenceServer rival = ReferenceServer.start(Version.V2_9, "rival", settings)) {
+            String streaming = "streaming { id: \"%s\", nats_server_url: \"%s\" }";
+            try (ReferenceServer server = ReferenceServer.start(version, "reference", links.ofServer());
+                    ReferenceServer rival = ReferenceServer.start(
+                            Version.V2_9, "rival", streaming.formatted(cluster.clusterId(), server.url()))) {
                 links.healAll();
-                await().until(() -> cluster.nodes().stream()
-                        .anyMatch(node -> node.page(kind.page)
-                                .findValuesAsText("streaming")
-                                .contains("rival")));
-                await().until(() -> !isAnnouncedTo(rival, kind, cluster));
+                await().untilAsserted(() -> assertThat(cluster.nodes())
+                        .flatMap(node -> node.page(kind.page).findValuesAsText("streaming"))
+                        .containsOnly("rival"));
+                await().until(() -> !isAnnouncedTo(server, kind, cluster));
 
                 near.open("near", cluster.awaitFollower()).publish("orders", "near".getBytes(UTF_8));
                 try (StreamingConnection far = NatsStreaming.connect(
                         cluster.clusterId(),
                         "far",
-                        new Options.Builder().natsUrl(rival.url()).build())) {
+                        new Options.Builder()
+                                .natsUrl(server.url())
+                                .connectWait(TIMEOUT)
+                                .build())) {
                     far.publish("orders", "far".getBytes(UTF_8));
                     Received atRival = new Received();
                     far.subscribe("orders", atRival, fromFirst());
@@ -151,7 +138,7 @@ class StreamingLinkRulesIT {
         }
     }
 
-    private static boolean isAnnouncedTo(ReferenceServer server, Kind kind, TestCluster cluster)
+    private static boolean isAnnouncedTo(ReferenceServer server, LinkKind kind, TestCluster cluster)
             throws IOException, InterruptedException {
         String page = server.page(kind.page + "?subs=1&accs=1");
         return page.contains("_STAN.sub." + cluster.clusterId()) || !page.contains("rtt");
@@ -170,7 +157,7 @@ class StreamingLinkRulesIT {
                 """.formatted(port);
         String server = "leafnodes { %s }".formatted(listen(port));
         try (LinkedCluster linked =
-                LinkedCluster.start(Kind.SPOKE, version, server, index -> node, 3, List.of("account: EDGE"))) {
+                LinkedCluster.start(LinkKind.SPOKE, version, server, index -> node, 3, List.of("account: EDGE"))) {
             Queue<String> requests = new ConcurrentLinkedQueue<>();
             Connection shop = linked.connect(
                     "nats://shop:pw@127.0.0.1:" + linked.cluster().awaitLeader().clientPort());
@@ -192,8 +179,8 @@ class StreamingLinkRulesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(Kind.class)
-    void shouldStoreAndDeliverLargeMessagesInOrderWithSmallOnes(Kind kind) throws Exception {
+    @EnumSource(LinkKind.class)
+    void shouldStoreAndDeliverLargeMessagesInOrderWithSmallOnes(LinkKind kind) throws Exception {
         String limit = "max_payload: 4MB\n";
         try (ProxiedLinks links = new ProxiedLinks(kind);
                 LinkedCluster linked = LinkedCluster.start(

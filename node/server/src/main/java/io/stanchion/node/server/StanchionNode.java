@@ -27,6 +27,7 @@ import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.node.system.SystemServices;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -120,7 +121,8 @@ public final class StanchionNode implements AutoCloseable {
                         config,
                         clients.gateway(),
                         links.facts(),
-                        () -> replica.machine().view().originNanos()));
+                        () -> replica.machine().view().foundedNanos(),
+                        () -> member.level().rejectionReason(FeatureLevel.LINKS)));
         this.linkAssigner = newLinkAssigner();
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),
