@@ -17,6 +17,11 @@ public enum LinkKind {
         this.page = page;
     }
 
+    /** Whether the real server can send a request to all nodes, so that they choose a serving node. Otherwise it sends to one. */
+    public boolean hasServingNode() {
+        return this == SPOKE || this == ROUTE;
+    }
+
     /** The settings of the real server. */
     public String ofServer(int port, List<Integer> nodePorts) {
         return ofServer(listen(port), urls(nodePorts), "");

@@ -14,6 +14,7 @@ import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.proto.Login;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ public final class LinkBinding {
     private final @Nullable Subject nameOnWire;
 
     private volatile Sender sender;
+    private volatile Consumer<Message> beforeSend = message -> {};
     private volatile boolean namesSpokeClusters;
     private volatile boolean isClosed;
 
@@ -56,6 +58,7 @@ public final class LinkBinding {
 
         @Override
         public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
+            beforeSend.accept(message);
             link.sendMessage(onWire(spokeCluster), nameOnWire, message, queueGroups);
         }
 
@@ -81,6 +84,11 @@ public final class LinkBinding {
     /** Sets the sender of the messages that come from the link. */
     public void setSender(Sender changed) {
         sender = changed;
+    }
+
+    /** Sets a listener that any thread calls for each message that goes to the link. An accepted message may still go elsewhere. */
+    public void beforeEachSend(Consumer<Message> listener) {
+        beforeSend = listener;
     }
 
     /** Tells the other server all present and future interest that passes the filter. At most once. */

@@ -9,6 +9,7 @@ import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.StoredRow;
 import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.raftsm.model.version.LogOrigin;
 import io.stanchion.raftsm.model.version.NewerVersionException;
 
 /** The scalar part of the replicated state: clock, ID counters and settings. */
@@ -19,7 +20,7 @@ final class MachineHeader extends StoredRow {
     static final ByteString KEY = ByteString.copyFromUtf8("machine");
 
     long clockNanos;
-    long originNanos;
+    LogOrigin origin = LogOrigin.NONE;
     long nextChannel = 1;
     long nextSubscription = 1;
     long nextSession = 1;
@@ -57,7 +58,7 @@ final class MachineHeader extends StoredRow {
 
     void restore(MachineRecord stored) {
         clockNanos = stored.getClockNanos();
-        originNanos = stored.getOriginNanos();
+        origin = new LogOrigin(stored.getOriginNanos(), stored.getRestoredNanos());
         nextChannel = stored.getNextChannel();
         nextSubscription = stored.getNextSubscription();
         nextSession = stored.getNextSession();
@@ -73,6 +74,19 @@ final class MachineHeader extends StoredRow {
         isImportAwaited = stored.getImportAwaited();
         hasImportEnded = stored.getImportEnded();
         raise(stored.getFeatureLevel(), stored.getFeatureVersion());
+    }
+
+    void setClock(long nowNanos) {
+        if (nowNanos != clockNanos) {
+            origin = clockNanos == 0 ? new LogOrigin(nowNanos, origin.restoredNanos()) : origin;
+            clockNanos = nowNanos;
+            changed();
+        }
+    }
+
+    void markRestored(long nowNanos) {
+        origin = new LogOrigin(origin.firstEntryNanos(), nowNanos);
+        changed();
     }
 
     void configure(ReplicatedSettings newSettings) {
@@ -122,7 +136,8 @@ final class MachineHeader extends StoredRow {
     @Override
     protected ByteString value() {
         return record().setMemoryBytes(memoryBytes)
-                .setOriginNanos(originNanos)
+                .setOriginNanos(origin.firstEntryNanos())
+                .setRestoredNanos(origin.restoredNanos())
                 .build()
                 .toByteString();
     }

@@ -8,6 +8,10 @@ import io.nats.client.Nats;
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.node.config.AccountServerConfig;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Soak;
 import io.stanchion.testkit.TestAccountServer;
 import io.stanchion.testkit.TestOperator;
 import java.nio.charset.StandardCharsets;
@@ -86,6 +90,33 @@ class AccountServerIT {
                 }
 
                 await().until(() -> answerToLogin(cluster, orders), "PONG"::equals);
+            }
+        }
+    }
+
+    @Test
+    @Soak
+    void shouldFetchTheAccountOfALeafNodeAtItsLogin(@TempDir Path directory) throws Exception {
+        TestOperator operator = new TestOperator();
+        int port = LoopbackPorts.free(1);
+        try (TestAccountServer server = new TestAccountServer();
+                TestCluster cluster =
+                        TestCluster.startWith("""
+                        operator: %s
+                        resolver: URL(%s)
+                        leafnodes { listen: "127.0.0.1:%d" }
+                        """.formatted(operator.operatorJwt(""), server.url(), port), 1)) {
+            for (Version version : Version.values()) {
+                TestOperator shop = operator.withNewAccount();
+                server.put(shop.accountId(), shop.accountJwt());
+                String remote = "leafnodes { remotes: [{ url: \"nats-leaf://127.0.0.1:%d\", credentials: \"%s\" }] }"
+                        .formatted(port, Files.write(directory.resolve(version + ".creds"), shop.credentials()));
+
+                try (ReferenceServer spoke = ReferenceServer.start(version, version.name(), remote)) {
+                    await().until(() ->
+                            cluster.nodes().get(0).page("/leafz").toString().contains(shop.accountId()));
+                    assertThat(spoke.log()).doesNotContain("Authorization Violation");
+                }
             }
         }
     }

@@ -12,7 +12,9 @@ import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectoryLock;
 import io.stanchion.node.storage.LogCheck;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.version.LogOrigin;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.raftsm.store.DatabaseCopy;
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +89,21 @@ class BackupRestorerIT {
                     .isFalse();
             assertThat(opened.awaits("b")).isFalse();
         }
+    }
+
+    @Test
+    void shouldGiveTheRestoredClusterAnIdentityOfItsOwn() throws IOException, InterruptedException {
+        restore(config(StoredReplica.CLUSTER, LoopbackPorts.free(2)));
+
+        LogOrigin original = originIn(directory.resolve("node"));
+        assertThat(originIn(data).foundedNanos()).isNotEqualTo(original.foundedNanos());
+        assertThat(originIn(data).firstEntryNanos())
+                .as("an SQL mirror can continue")
+                .isEqualTo(original.firstEntryNanos());
+    }
+
+    private static LogOrigin originIn(Path root) throws IOException {
+        return DatabaseCopy.open(root.resolve("db"), Encryption.off(), (state, position) -> state.origin());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.stanchion.node.server.external;
 
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.MessageBus;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.partition.Overlap;
@@ -76,6 +77,7 @@ public final class PartitionClaim implements AutoCloseable {
                 return created;
             },
             new ThreadPoolExecutor.DiscardPolicy());
+    private final Subject checkSubject;
     private final OverlapCheck check;
     private final Interest answers;
     private final CountDownLatch firstDecision = new CountDownLatch(1);
@@ -101,8 +103,14 @@ public final class PartitionClaim implements AutoCloseable {
         this.partition = partition;
         this.configured = configured;
         this.node = node;
+        this.checkSubject = Subject.of(subjects.partitions());
         this.check = new OverlapCheck(subjects, nats, Timers.of(thread), node.serverId());
         this.answers = OverlapResponder.start(subjects, nats, thread, node.serverId(), new OwnChannels());
+    }
+
+    /** Every partition subscribes to this subject. */
+    Subject checkSubject() {
+        return checkSubject;
     }
 
     public Partition partition() {
