@@ -67,6 +67,10 @@ public final class LinkedServer implements AutoCloseable {
         }
     }
 
+    public LinkKind kind() {
+        return kind;
+    }
+
     public ReferenceServer server() {
         return server;
     }
@@ -74,11 +78,6 @@ public final class LinkedServer implements AutoCloseable {
     /** Indexed like the nodes of the cluster. */
     public ProxiedLinks links() {
         return links;
-    }
-
-    /** Whether the real server chooses the node that serves its clients, by dialling it. Otherwise the cluster chooses. */
-    public boolean dialsOneNode() {
-        return kind == LinkKind.HUB || kind == LinkKind.SUPER_CLUSTER;
     }
 
     /** See {@link ProcessCluster#awaitServingNode}. */

@@ -122,7 +122,7 @@ public record LinkFault(String name, ClusterRequirements requirements, List<Step
      */
     private static void holdSilence(ProcessCluster cluster, FaultLog faults, long dialMillisMax, long servedMillis)
             throws IOException, InterruptedException {
-        if (!cluster.linked().dialsOneNode()) {
+        if (cluster.linked().kind().hasServingNode()) {
             endOutage(cluster, faults);
         } else if (!tryEndOutage(cluster, faults, Duration.ofMillis(dialMillisMax))) {
             return;
@@ -184,7 +184,7 @@ public record LinkFault(String name, ClusterRequirements requirements, List<Step
 
     private static void pauseServing(ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws IOException, InterruptedException {
-        long servedMillis = cluster.linked().dialsOneNode() ? random.nextLong(500, 2_000) : BEYOND_PINGS_MILLIS;
+        long servedMillis = cluster.linked().kind().hasServingNode() ? BEYOND_PINGS_MILLIS : random.nextLong(500, 2_000);
         pauseServing(cluster, faults, REDIAL_MILLIS, servedMillis);
     }
 
