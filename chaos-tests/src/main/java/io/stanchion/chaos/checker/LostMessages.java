@@ -40,8 +40,8 @@ public final class LostMessages implements Checker {
             input.publishes()
                     .acknowledged()
                     .filter(publish -> !present.contains(publish.stamp()))
-                    .filter(publish -> !trimmed.mayContain(publish.stamp())
-                            || !mayBeTrimmed(publish, store, input, oldest))
+                    .filter(publish ->
+                            !trimmed.mayContain(publish.stamp()) || !mayBeTrimmed(publish, store, input, oldest))
                     .forEach(
                             publish -> findings.add(new Finding(name(), describe(publish, store), publish.evidence())));
         }

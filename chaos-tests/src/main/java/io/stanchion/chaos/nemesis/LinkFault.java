@@ -184,7 +184,8 @@ public record LinkFault(String name, ClusterRequirements requirements, List<Step
 
     private static void pauseServing(ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws IOException, InterruptedException {
-        long servedMillis = cluster.linked().kind().hasServingNode() ? BEYOND_PINGS_MILLIS : random.nextLong(500, 2_000);
+        long servedMillis =
+                cluster.linked().kind().hasServingNode() ? BEYOND_PINGS_MILLIS : random.nextLong(500, 2_000);
         pauseServing(cluster, faults, REDIAL_MILLIS, servedMillis);
     }
 
