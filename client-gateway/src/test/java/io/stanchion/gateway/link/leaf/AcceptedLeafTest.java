@@ -265,6 +265,19 @@ class AcceptedLeafTest {
         assertThat(requests).containsExactly("ann");
     }
 
+    @Test
+    void shouldNotLetAStreamingRequestPassTheServiceBehindAReplyPrefix() throws Exception {
+        startHub(CHANNELS_ONLY);
+        serveStreaming();
+        List<String> received = hub.subscribe("_STAN.>");
+        ScriptedPeer spoke = link();
+
+        spoke.publish("_GR_.aaaaaa.bbbbbb._STAN.pub.c.unchecked", "_STAN.pub.c.checked");
+        spoke.sync();
+
+        assertThat(received).containsExactly("_STAN.pub.c.checked");
+    }
+
     private void sendHeartbeat(Login login, String inbox) {
         hub.router().publish(Message.to(login, Subject.of(inbox), Subject.of("_INBOX.beat"), Unpooled.EMPTY_BUFFER));
     }

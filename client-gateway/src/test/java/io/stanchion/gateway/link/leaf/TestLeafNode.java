@@ -1,5 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.connection.status.CloseReason;
+
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
@@ -83,6 +85,10 @@ final class TestLeafNode implements AutoCloseable {
                 .flatMap(link -> link.accounts().stream())
                 .flatMap(account -> account.patterns().get().stream())
                 .toList();
+    }
+
+    boolean hasClosedALinkFor(CloseReason reason) {
+        return context.links().totals(LinkProtocol.LEAF).closed().containsKey(reason);
     }
 
     void changeClients(Authenticator clients) throws IOException {
