@@ -1,18 +1,19 @@
 package io.stanchion.gateway.link.leaf;
 
-import java.util.ArrayList;
-import io.stanchion.gateway.security.Authenticator;
-import org.junit.jupiter.api.AutoClose;
-import io.stanchion.gateway.connection.status.CloseReason;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.gateway.security.tls.TlsSettings;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.awaitility.Awaitility.await;
-
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
+import static org.awaitility.Awaitility.await;
+
+import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Cycles of leaf links between our own servers, which pass fewer markers on than a nats-server. */
 class LeafLoopTest {
     @AutoClose
@@ -30,7 +31,8 @@ class LeafLoopTest {
         }
 
         for (int i = 0; i < servers.length; i++) {
-            LeafRemote[] hubs = servers[i].chars()
+            LeafRemote[] hubs = servers[i]
+                    .chars()
                     .skip(1)
                     .mapToObj(hub -> remote(nodes.get(hub - 'a').leafPort()).build())
                     .toArray(LeafRemote[]::new);

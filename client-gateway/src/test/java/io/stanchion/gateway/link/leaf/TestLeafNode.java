@@ -1,8 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.connection.status.CloseReason;
-
 import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
