@@ -2,6 +2,7 @@ package io.stanchion.node.config.link;
 
 import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.settings.AccountSettings;
 import io.stanchion.node.config.settings.AdminSettings;
 import io.stanchion.node.config.settings.ExternalSettings;
 import io.stanchion.node.config.settings.Setting;
@@ -75,6 +76,7 @@ public final class LinkSettings {
         values.check(() -> SuperClusterSettings.check(values, errors));
         values.check(() -> RouteSettings.check(values, errors));
         values.check(() -> checkNames(values, errors));
+        values.check(() -> checkAccountNames(values, errors));
         values.check(() -> checkExternal(values, errors));
         values.check(() -> checkLogin(
                 SuperClusterSettings.PORT,
@@ -104,6 +106,22 @@ public final class LinkSettings {
                     values.locationOf(RouteSettings.NAME),
                     "cluster.name",
                     "differs from gateway.name, and both name this cluster; make them equal");
+        }
+    }
+
+    /** Routes and gateways name the account in each line. After a blank, the other server would read the rest as the subject, in another account. */
+    private static void checkAccountNames(SettingValues values, ConfigErrors errors) {
+        if (!SuperClusterSettings.areOn(values) && !RouteSettings.areOn(values)) {
+            return;
+        }
+        for (String name : values.get(AccountSettings.ACCOUNTS).names()) {
+            if (name.isEmpty() || !NAME.matcher(name).matches()) {
+                errors.add(
+                        values.locationOf(AccountSettings.ACCOUNTS),
+                        "accounts",
+                        "routes and gateways cannot carry the account \"" + name
+                                + "\"; choose a name without blanks, of at most 256 characters");
+            }
         }
     }
 

@@ -227,6 +227,7 @@ class LinkSettingsTest {
             cluster { nats_routes: true }                                     | cluster.port: is missing
             cluster { nats_routes: perhaps, port: 1 }                         | must be true or false
             gateway { name: "a b", port: 1 }                                  | choose one without blanks
+            gateway { name: g, port: 1 }, accounts { "a b" {} }               | cannot carry the account "a b"
             server_name: "a b", leaf { port: 1 }                              | choose one without blanks
             gateway { name: a, port: 1 }, cluster { nats_routes: true, name: b, port: 2 } | make them equal
             cluster { nats_routes: true, port: 1 }, streaming { ft_group: g } | link the active server with leafnodes
