@@ -41,10 +41,10 @@ public final class ConnectionSlots {
     public final class Slot {
         private final long number;
         private final long network;
-        private final long bytes;
         private volatile Runnable onLost;
 
-        /** Guarded by the lock. */
+        // Guarded by the lock
+        private long bytes;
         private boolean hasLeft;
 
         private Slot(long number, long network, long bytes, Runnable onLost) {
@@ -59,6 +59,21 @@ public final class ConnectionSlots {
             synchronized (lock) {
                 return removeUnauthenticated(this);
             }
+        }
+
+        /** Charges further memory until {@link #confirm}. That may evict other clients, or this one. */
+        public void grow(long moreBytes) {
+            List<Slot> evicted = new ArrayList<>();
+            synchronized (lock) {
+                if (removeUnauthenticated(this)) {
+                    bytes += moreBytes;
+                    addUnauthenticated(this);
+                }
+                while (unauthenticatedBytes > unauthenticatedBytesMax) {
+                    evicted.add(evictOne());
+                }
+            }
+            evicted.forEach(lost -> lost.onLost.run());
         }
 
         /** Replaces the eviction handler when another component takes over the client. The handler must close the connection. */
@@ -100,9 +115,7 @@ public final class ConnectionSlots {
         synchronized (lock) {
             while ((taken >= max || unauthenticatedBytes + bytes > unauthenticatedBytesMax)
                     && !largestFirst.isEmpty()) {
-                Slot oldest = largestFirst.first().first();
-                oldest.release();
-                evicted.add(oldest);
+                evicted.add(evictOne());
             }
             if (taken < max) {
                 taken++;
@@ -112,6 +125,12 @@ public final class ConnectionSlots {
         }
         evicted.forEach(lost -> lost.onLost.run());
         return slot;
+    }
+
+    private Slot evictOne() {
+        Slot oldest = largestFirst.first().first();
+        oldest.release();
+        return oldest;
     }
 
     private void addUnauthenticated(Slot slot) {

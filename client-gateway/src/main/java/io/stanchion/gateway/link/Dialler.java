@@ -43,7 +43,7 @@ public final class Dialler implements AutoCloseable {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final AtomicLong requestedDelayMillis = new AtomicLong(-1);
     private volatile DialSettings settings;
-    private volatile List<LinkUrl> discovered = List.of();
+    private volatile Discovered discovered = new Discovered(List.of(), List.of());
 
     /** The configured URL with which a link was last established. */
     private volatile String lastWorkingAddress = "";
@@ -57,11 +57,16 @@ public final class Dialler implements AutoCloseable {
     private @Nullable Future<?> retry;
     private int failures;
 
+    /** Whether a server has asked for TLS after its INFO. From then on, no server gets the login without TLS, as in nats-server. */
+    private boolean hadTls;
+
     /**
      * Servers tell their IP addresses, but certificates often have only the host name of the configuration. So that name is expected at a
      * discovered IP address. After a failed handshake, the address itself is expected, and so on in turn.
      */
     private final Set<String> certifiedByAddress = new HashSet<>();
+
+    private record Discovered(List<LinkUrl> withLogin, List<LinkUrl> withoutLogin) {}
 
     Dialler(LinkContext context, DialSettings settings, Function<Link, Dialect> dialects) {
         this.context = context;
@@ -80,7 +85,16 @@ public final class Dialler implements AutoCloseable {
 
     /** Replaces the discovered URLs. Each {@code host:port} gets the scheme and login of a configured URL; anything else is ignored. */
     public void discover(List<String> addresses) {
-        discovered = addresses.stream()
+        discover(addresses, List.of());
+    }
+
+    /** @param ofThirdParties addresses from a source that does not have the login of the configured URLs; they do not get that login */
+    public void discover(List<String> addresses, List<String> ofThirdParties) {
+        discovered = new Discovered(urlsOf(addresses), urlsOf(ofThirdParties));
+    }
+
+    private static List<LinkUrl> urlsOf(List<String> addresses) {
+        return addresses.stream()
                 .limit(DISCOVERED_MAX)
                 .flatMap(address -> LinkUrl.parse(address, 0).stream())
                 .map(url -> new LinkUrl("", "", "", url.host(), url.port()))
@@ -100,9 +114,12 @@ public final class Dialler implements AutoCloseable {
                 .filter(url -> url.address().equals(lastWorkingAddress))
                 .findFirst()
                 .orElse(configured.isEmpty() ? new LinkUrl("", "", "", "", 0) : configured.get(0));
-        for (LinkUrl url : discovered) {
-            urls.putIfAbsent(
-                    url.address(), new LinkUrl(model.scheme(), model.user(), model.password(), url.host(), url.port()));
+        Discovered present = discovered;
+        for (LinkUrl url : present.withLogin) {
+            urls.putIfAbsent(url.address(), url.withSchemeAndLoginOf(model));
+        }
+        for (LinkUrl url : present.withoutLogin) {
+            urls.putIfAbsent(url.address(), new LinkUrl(model.scheme(), "", "", url.host(), url.port()));
         }
         return urls;
     }
@@ -187,7 +204,7 @@ public final class Dialler implements AutoCloseable {
         }
         DialSettings present = settings;
         LinkEndpoint endpoint = new LinkEndpoint.Dialled(
-                present, url, certifiedHost(url), closed -> onControl(() -> onEnded(url, closed)));
+                present, url, certifiedHost(url), hadTls, closed -> onControl(() -> onEnded(present, url, closed)));
         context.server()
                 .eventLoops()
                 .connect(
@@ -237,7 +254,7 @@ public final class Dialler implements AutoCloseable {
         return opened;
     }
 
-    private void onEnded(LinkUrl url, Link closed) {
+    private void onEnded(DialSettings used, LinkUrl url, Link closed) {
         link = null;
         CloseReason reason = Objects.requireNonNull(closed.closeReason());
         if (reason == CloseReason.TLS_HANDSHAKE_FAILURE && !certifiedByAddress.remove(url.address())) {
@@ -250,6 +267,7 @@ public final class Dialler implements AutoCloseable {
         if (settings.urls().contains(url)) {
             lastWorkingAddress = url.address();
         }
+        hadTls |= closed.isSecure() && !used.isTlsFirst();
         failures = 0;
         scheduleRetry();
     }

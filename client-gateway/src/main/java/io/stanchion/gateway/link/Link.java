@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import io.stanchion.gateway.connection.EventLoopContext;
 import io.stanchion.gateway.connection.GatewayState;
+import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.socket.LingeringClose;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
@@ -93,8 +94,9 @@ public final class Link {
         this.memory = new LinkMemory(this, gateway.clientMemory());
         this.loopContext = gateway.loopContextOf(socket.eventLoop());
         this.lingeringClose = new LingeringClose(socket);
-        this.input = new LinkInput(this, socket, gateway, loopContext);
-        this.output = new LinkOutput(this, socket, endpoint.timeouts().applyTo(gateway.limits()));
+        ConnectionLimits limits = endpoint.timeouts().applyTo(gateway.limits());
+        this.input = new LinkInput(this, socket, gateway, limits);
+        this.output = new LinkOutput(this, socket, limits);
         this.tls = new LinkTls(this, socket, endpoint);
         this.login = new LinkLogin(this, gateway, endpoint);
         this.pings = new LinkPings(this, gateway, socket.eventLoop(), endpoint.timeouts());
@@ -221,7 +223,7 @@ public final class Link {
             return false;
         }
         identity = other;
-        if (!memory.tryTransferTo(charged)) {
+        if (!memory.tryTransferTo(charged, login.chargedBytes())) {
             return false;
         }
         wasEstablished = true;
@@ -296,8 +298,11 @@ public final class Link {
         output.send(LinkWriter.info(info));
     }
 
+    /** Closes the link instead if it lacks the TLS that the login needs. */
     public void sendConnect(LinkJson connect) {
-        output.send(LinkWriter.connect(connect));
+        if (tls.checkBeforeLogin()) {
+            output.send(LinkWriter.connect(connect));
+        }
     }
 
     public void sendError(String text) {
@@ -449,6 +454,10 @@ public final class Link {
 
     LinkOutput output() {
         return output;
+    }
+
+    LinkLogin login() {
+        return login;
     }
 
     LinkTls tls() {

@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The link's event loop passes input in. Any thread may call the other methods.
  */
 public final class LinkBinding {
+    /** An upper bound for the objects that join a link to one account. The cost of a leaf link includes its only binding. */
+    private static final int BINDING_BYTES = 2 << 10;
+
+    /** A longer name is not cached, because nobody is charged for it. */
+    private static final int CACHED_NAME_BYTES_MAX = 256;
+
     private final Link link;
     private final Predicate<Message> accepts;
     private final AccountLink accountLink;
@@ -35,7 +41,7 @@ public final class LinkBinding {
     private volatile boolean isClosed;
 
     // Owned by the link's event loop
-    private long interestBytes;
+    private long chargedBytes;
     private Subject lastCluster = Subject.of("");
     private String lastClusterName = "";
 
@@ -45,6 +51,9 @@ public final class LinkBinding {
         this.nameOnWire = link.protocol().namesAccount() ? Subject.of(account.name()) : null;
         this.sender = new Sender.Remote(login);
         this.accountLink = account.attach(hop, spokeCluster, login, new Outlet());
+        if (nameOnWire != null) {
+            link.execute(() -> charge(BINDING_BYTES));
+        }
     }
 
     /** What the router sees of the link. */
@@ -109,12 +118,16 @@ public final class LinkBinding {
         long change = cluster == null
                 ? accountLink.onInterest(line.pattern(), line.queue(), line.weight())
                 : accountLink.onInterest(line.pattern(), line.queue(), nameOf(cluster), line.weight());
+        charge(change);
+    }
+
+    private void charge(long change) {
         if (change < 0) {
-            long released = Math.min(-change, interestBytes);
-            interestBytes -= released;
+            long released = Math.min(-change, chargedBytes);
+            chargedBytes -= released;
             link.release(released);
         } else if (link.tryCharge(change)) {
-            interestBytes += change;
+            chargedBytes += change;
         }
     }
 
@@ -136,12 +149,12 @@ public final class LinkBinding {
         Subject cluster = frame.spokeCluster();
         Message message = new Message(match.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
         accountLink.deliver(message, match, frame.queues(), cluster == null ? "" : nameOf(cluster));
-        if (frame.isLarge() && !match.reachesService()) {
-            link.input().pauseUntilDelivered();
-        }
     }
 
     private String nameOf(Subject cluster) {
+        if (cluster.length() > CACHED_NAME_BYTES_MAX) {
+            return cluster.toString();
+        }
         if (!cluster.equals(lastCluster)) {
             lastCluster = cluster;
             lastClusterName = cluster.toString();
@@ -163,8 +176,8 @@ public final class LinkBinding {
         isClosed = true;
         accountLink.close();
         link.execute(() -> {
-            link.release(interestBytes);
-            interestBytes = 0;
+            link.release(chargedBytes);
+            chargedBytes = 0;
         });
     }
 }

@@ -23,9 +23,10 @@ sealed interface LinkEndpoint {
 
     /**
      * @param certifiedHost the name that the certificate of the other server must have
+     * @param hadTls whether the other side has asked for TLS on an earlier link, so that it must do so again
      * @param onEnded called on the link's event loop, after {@link Dialect#onClosed}
      */
-    record Dialled(DialSettings settings, LinkUrl url, String certifiedHost, Consumer<Link> onEnded)
+    record Dialled(DialSettings settings, LinkUrl url, String certifiedHost, boolean hadTls, Consumer<Link> onEnded)
             implements LinkEndpoint {
         @Override
         public LinkTimeouts timeouts() {

@@ -4,10 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.EventLoopContext;
 import io.stanchion.gateway.connection.GatewayState;
-import io.stanchion.gateway.connection.LargeInput;
+import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
-import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -25,11 +24,8 @@ import org.slf4j.LoggerFactory;
  * Reads one link. Enforces the rules that all protocols share, answers PINGs, and passes everything else to the {@link Dialect}. Owned by the
  * link's event loop; any thread may read the counters.
  */
-final class LinkInput implements LinkSink, LargeInput.Source {
+final class LinkInput implements LinkSink {
     private static final Logger log = LoggerFactory.getLogger(LinkInput.class);
-
-    /** As in nats-server, the lines of servers may be this many times {@code max_control_line}. */
-    private static final int LINE_FACTOR = 16;
 
     private static final long CONGESTION_PAUSE_MILLIS = 5;
 
@@ -50,35 +46,37 @@ final class LinkInput implements LinkSink, LargeInput.Source {
     private final Channel socket;
     private final GatewayState gateway;
     private final EventLoopContext loopContext;
-    private final LargeInput largeInput;
+    private final LargeLinkInput largeInput;
+    private final int lineMaxBytes;
     private final Set<Pause> pauses = EnumSet.noneOf(Pause.class);
     private LinkParser parser;
     private int handshakeOperations;
     private boolean hasReadConnect;
     private boolean hasReadInfo;
     private boolean hasNewTraffic;
+    private boolean hasLoggedOversized;
     private boolean hasEnded;
 
     enum Pause {
         DIALECT,
-        LARGE_MESSAGE,
+        LARGE_MEMORY,
+        LARGE_TRANSFER,
         /** Stops only the socket. What has been read is still parsed. */
         CONGESTION
     }
 
-    LinkInput(Link link, Channel socket, GatewayState gateway, EventLoopContext loopContext) {
+    LinkInput(Link link, Channel socket, GatewayState gateway, ConnectionLimits limits) {
         this.link = link;
         this.socket = socket;
         this.gateway = gateway;
-        this.loopContext = loopContext;
-        this.largeInput = new LargeInput(this, gateway, loopContext);
+        this.loopContext = link.loopContext();
+        this.largeInput = new LargeLinkInput(link, gateway, limits.writeDeadlineMillis());
+        this.lineMaxBytes = LinkParser.lineMaxBytes(limits.controlLineMaxBytes());
         this.parser = newParser();
     }
 
     private LinkParser newParser() {
-        long lineMaxBytes = (long) LINE_FACTOR * gateway.limits().controlLineMaxBytes();
-        return new LinkParser(
-                socket.alloc(), link.protocol(), (int) Math.min(lineMaxBytes, Integer.MAX_VALUE), largeInput);
+        return new LinkParser(socket.alloc(), link.protocol(), lineMaxBytes, largeInput);
     }
 
     LinkParser parser() {
@@ -106,6 +104,7 @@ final class LinkInput implements LinkSink, LargeInput.Source {
 
     void onReadComplete() {
         incompleteBytes.set((long) parser.bufferBytes() + link.tls().bufferBytes());
+        link.memory().chargeLine(parser.lineHeapBytes());
         if (hasNewTraffic) {
             hasNewTraffic = false;
             link.pings().timer().onActivity();
@@ -146,12 +145,7 @@ final class LinkInput implements LinkSink, LargeInput.Source {
     }
 
     private boolean isParsingPaused() {
-        return pauses.contains(Pause.DIALECT) || pauses.contains(Pause.LARGE_MESSAGE);
-    }
-
-    /** See {@link LargeInput#pauseUntilDelivered}. */
-    void pauseUntilDelivered() {
-        largeInput.pauseUntilDelivered();
+        return pauses.size() > (pauses.contains(Pause.CONGESTION) ? 1 : 0);
     }
 
     void close() {
@@ -160,26 +154,6 @@ final class LinkInput implements LinkSink, LargeInput.Source {
         if (hasEnded) {
             link.onInputEnded();
         }
-    }
-
-    @Override
-    public void pause() {
-        pause(Pause.LARGE_MESSAGE);
-    }
-
-    @Override
-    public void resume() {
-        resume(Pause.LARGE_MESSAGE);
-    }
-
-    @Override
-    public ClientMemory.Owner owner() {
-        return link.memory().owner();
-    }
-
-    @Override
-    public void failAsStale(String logged) {
-        link.fail(logged, "Stale Connection", CloseReason.STALE_CONNECTION);
     }
 
     @Override
@@ -202,6 +176,7 @@ final class LinkInput implements LinkSink, LargeInput.Source {
                     CloseReason.WRONG_PORT);
         } else if (checkClusterName(connect)) {
             hasReadConnect = true;
+            link.login().charge(connect);
             link.dialect().onConnect(connect);
         }
     }
@@ -249,13 +224,17 @@ final class LinkInput implements LinkSink, LargeInput.Source {
         messages.add(1);
         bytes.add(frame.contentLength());
         link.dialect().onMessage(frame);
+        if (frame.isLarge()) {
+            largeInput.awaitTransfers(frame.content());
+        }
     }
 
     @Override
     public void onOversized(MessageFrame frame) {
         hasNewTraffic = true;
         oversized.add(1);
-        if (oversized.get() == 1) {
+        if (!hasLoggedOversized) {
+            hasLoggedOversized = true;
             log.warn(
                     "{} - skipped a message of {} bytes from the other server, because max_payload is {} here;"
                             + " further ones are only counted",

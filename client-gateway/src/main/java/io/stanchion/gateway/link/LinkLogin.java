@@ -1,8 +1,10 @@
 package io.stanchion.gateway.link;
 
+import io.stanchion.gateway.connection.ConnectionCost;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.link.status.LinkIdentity;
+import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
@@ -25,6 +27,7 @@ final class LinkLogin {
     private final LinkEndpoint endpoint;
     private final List<Future<?>> deadlines = new ArrayList<>();
     private @Nullable Runnable passwordCheck;
+    private long chargedBytes;
     private long checkStartNanos = System.nanoTime();
 
     LinkLogin(Link link, GatewayState gateway, LinkEndpoint endpoint) {
@@ -64,6 +67,18 @@ final class LinkLogin {
                 "the handshake has taken more than " + endpoint.handshakeMillis() + " ms",
                 link.isDialled() ? "" : "Authentication Timeout",
                 CloseReason.AUTHENTICATION_TIMEOUT);
+    }
+
+    /** A dialect may keep the CONNECT while its password is checked, and parts of it afterwards. The slot has paid for a usual one. */
+    void charge(LinkJson connect) {
+        chargedBytes = Math.max(0, connect.heapBytes() - ConnectionCost.ofLogin(false));
+        if (chargedBytes > 0 && endpoint instanceof LinkEndpoint.Accepted accepted) {
+            accepted.slot().grow(chargedBytes);
+        }
+    }
+
+    long chargedBytes() {
+        return chargedBytes;
     }
 
     void authenticate(Authenticator authenticator, Credentials shown, String nonce, Consumer<User> onAccepted) {

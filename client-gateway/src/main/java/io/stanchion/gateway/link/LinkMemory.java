@@ -14,10 +14,14 @@ final class LinkMemory implements BufferHolder {
     /** An upper bound for a link and its dialect, without TLS and interest. */
     private static final int LINK_BYTES = 12 << 10;
 
+    /** The part of {@link #LINK_BYTES} for the names in the latest message line. */
+    private static final int USUAL_LINE_BYTES = 2 << 10;
+
     private final Link link;
     private final ClientMemory budget;
     private volatile ClientMemory.Owner owner;
     private Charge charge;
+    private long lineBytes;
 
     LinkMemory(Link link, ClientMemory budget) {
         this.link = link;
@@ -30,9 +34,9 @@ final class LinkMemory implements BufferHolder {
         return LINK_BYTES + (hasTls ? ConnectionCost.TLS_BYTES : 0);
     }
 
-    /** Charges the link itself, and all that was charged so far, to the owner that has logged in. */
-    boolean tryTransferTo(ClientMemory.Owner loggedIn) {
-        long bytes = charge.bytes() + ofLink(link.isSecure());
+    /** Charges the link itself, its login, and all that was charged so far, to the owner that has logged in. */
+    boolean tryTransferTo(ClientMemory.Owner loggedIn, long loginBytes) {
+        long bytes = charge.bytes() + ofLink(link.isSecure()) + loginBytes;
         charge.release();
         owner = loggedIn;
         charge = new Charge(budget, loggedIn);
@@ -54,6 +58,15 @@ final class LinkMemory implements BufferHolder {
                     CloseReason.LINK_MEMORY_EXCEEDED);
         }
         return isGranted;
+    }
+
+    /** Replaces the charge for the names that the parser keeps. A line with thousands of queue groups takes more than a megabyte. */
+    void chargeLine(long heapBytes) {
+        long excess = Math.max(0, heapBytes - USUAL_LINE_BYTES);
+        if (excess != lineBytes) {
+            release(lineBytes);
+            lineBytes = tryCharge(excess) ? excess : 0;
+        }
     }
 
     void release(long bytes) {

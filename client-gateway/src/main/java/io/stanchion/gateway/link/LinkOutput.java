@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.EventLoopContext;
 import io.stanchion.gateway.connection.OutboundBuffer;
@@ -10,9 +11,12 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
+import io.stanchion.gateway.link.wire.LinkParser;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.link.wire.LinkWriter;
+import io.stanchion.gateway.service.RateLimitedLog;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +32,8 @@ import org.slf4j.LoggerFactory;
 final class LinkOutput {
     private static final Logger log = LoggerFactory.getLogger(LinkOutput.class);
 
+    private static final RateLimitedLog longLines = new RateLimitedLog(log::warn);
+
     final SingleWriterCounter messages = new SingleWriterCounter();
     final SingleWriterCounter bytes = new SingleWriterCounter();
     final AtomicLong oversized = new AtomicLong();
@@ -36,6 +42,8 @@ final class LinkOutput {
     private final EventLoopContext loopContext;
     private final OutboundBuffer outbound;
     private final LinkWriter writer;
+    private final int lineMaxBytes;
+    private final AtomicBoolean hasLoggedOversized = new AtomicBoolean();
     private volatile boolean withHeaders;
     private volatile long payloadMaxBytes = Long.MAX_VALUE;
 
@@ -44,6 +52,7 @@ final class LinkOutput {
         this.loopContext = link.loopContext();
         this.outbound = new OutboundBuffer(socket, loopContext, limits, link::abort);
         this.writer = new LinkWriter(link.protocol());
+        this.lineMaxBytes = LinkParser.lineMaxBytes(limits.controlLineMaxBytes());
     }
 
     OutboundBuffer buffer() {
@@ -71,7 +80,8 @@ final class LinkOutput {
         if (contentBytes <= payloadMaxBytes) {
             return true;
         }
-        if (oversized.incrementAndGet() == 1) {
+        oversized.incrementAndGet();
+        if (!hasLoggedOversized.getAndSet(true)) {
             log.warn(
                     "{} - skipped a message of {} bytes to the other server, because max_payload is {} there;"
                             + " further ones are only counted",
@@ -87,10 +97,16 @@ final class LinkOutput {
     }
 
     void send(InterestLine line) {
-        int lineBytes = length(line.spokeCluster()) + line.pattern().length() + length(line.queue());
+        int lineBytes = length(line.spokeCluster())
+                + length(line.account())
+                + line.pattern().length()
+                + length(line.queue());
         sendLine(lineBytes, () -> {
             writer.encode(line);
-            outbound.append(writer.array(), writer.length());
+            if (checkLine("a subscription")) {
+                outbound.append(writer.array(), writer.length());
+            }
+            writer.shrink();
         });
     }
 
@@ -131,13 +147,38 @@ final class LinkOutput {
         boolean headers = withHeaders;
         int contentBytes = LinkWriter.contentBytes(message, headers);
         writer.encode(spokeCluster, account, message, queues, headers);
-        if (writer.tryAppend(message.content(), contentBytes)) {
+        if (checkLine("a message")) {
+            append(message.content(), contentBytes);
+        } else {
+            oversized.incrementAndGet();
+        }
+        writer.shrink();
+    }
+
+    private void append(ByteBuf content, int contentBytes) {
+        if (writer.tryAppend(content, contentBytes)) {
             outbound.append(writer.array(), writer.length());
         } else {
-            outbound.append(writer.array(), writer.length(), message.content(), contentBytes);
+            outbound.append(writer.array(), writer.length(), content, contentBytes);
         }
         messages.add(1);
         bytes.add(contentBytes);
+    }
+
+    /**
+     * The other server would end the link at a line above its limit, which most likely is this node's. A line that a leaf node was allowed to send
+     * gets longer on a route, and so does a line with the queue groups of many clients.
+     */
+    private boolean checkLine(String what) {
+        boolean fits = writer.length() <= lineMaxBytes;
+        if (!fits) {
+            longLines.write(
+                    "{} - skipped {} whose line has {} bytes; use shorter names, or raise max_control_line on both sides",
+                    link,
+                    what,
+                    writer.length());
+        }
+        return fits;
     }
 
     private static int length(@Nullable Subject name) {

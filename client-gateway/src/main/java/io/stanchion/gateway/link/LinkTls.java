@@ -61,6 +61,25 @@ final class LinkTls {
         }
     }
 
+    /** Returns false, and closes the link, if its login must not be sent in plain text. */
+    boolean checkBeforeLogin() {
+        if (session != null || !(endpoint instanceof LinkEndpoint.Dialled dialled)) {
+            return true;
+        }
+        if (dialled.url().isTls()) {
+            link.fail(
+                    "the URL has tls://, but the link has no TLS; add tls on both sides",
+                    "",
+                    CloseReason.TLS_HANDSHAKE_FAILURE);
+        } else if (dialled.hadTls()) {
+            link.fail(
+                    "the other server offers no TLS, but an earlier link had it; if that is intended, restart this node",
+                    "",
+                    CloseReason.TLS_HANDSHAKE_FAILURE);
+        }
+        return !link.isClosed();
+    }
+
     /** @param failure null if the handshake has succeeded */
     void onHandshakeEnded(@Nullable Throwable failure) {
         if (failure != null) {

@@ -76,8 +76,8 @@ public record LinkUrl(String scheme, String user, String password, String host, 
         return new Credentials(user, password, password.isEmpty() ? user : "", "", "");
     }
 
-    public LinkUrl withLoginOf(LinkUrl other) {
-        return new LinkUrl(scheme, other.user, other.password, host, port);
+    public LinkUrl withSchemeAndLoginOf(LinkUrl other) {
+        return new LinkUrl(other.scheme, other.user, other.password, host, port);
     }
 
     /** Without the login. */

@@ -32,6 +32,20 @@ class ConnectionSlotsTest {
     }
 
     @Test
+    void shouldEvictWhenAClientGrowsBeforeItsLogin() {
+        slots.limit(1000);
+        slots.tryAcquire(0, 10, () -> lost.add("oldest"));
+        ConnectionSlots.Slot growing = slots.tryAcquire(0, 10, () -> lost.add("growing"));
+
+        growing.grow(80);
+        assertThat(lost).isEmpty();
+        growing.grow(1);
+        assertThat(lost).containsExactly("oldest");
+        growing.grow(10);
+        assertThat(lost).containsExactly("oldest", "growing");
+    }
+
+    @Test
     void shouldCountAClientOnceThatIsHandedToAnotherPart() {
         ConnectionSlots.Slot slot = slots.tryAcquire(0, 1, () -> lost.add("handshake"));
         slot.withEvictionHandler(() -> lost.add("connection"));

@@ -107,6 +107,37 @@ class DiallerTest {
     }
 
     @Test
+    void shouldSendNoLoginInPlainTextAfterALinkWithTls() throws Exception {
+        LinkListener secure = node.listen(NO_TIMEOUTS, mutual(0));
+        Dialler dialler = node.dial(dialTls(trusted, trusted), false, AT_ONCE, "u:p@localhost:" + secure.port());
+        Link first = established();
+
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            dialler.discover(List.of("127.0.0.1:" + port.getLocalPort()));
+            first.close(CloseReason.KICKED);
+
+            assertThat(linesAfterPlainInfo(port)).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldSendNoLoginInPlainTextToAUrlThatAsksForTls() throws Exception {
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            node.dial(null, false, NEVER, "tls://u:p@127.0.0.1:" + port.getLocalPort());
+
+            assertThat(linesAfterPlainInfo(port)).isEmpty();
+        }
+    }
+
+    private static List<String> linesAfterPlainInfo(ServerSocket port) throws Exception {
+        port.setSoTimeout(TIMEOUT_MILLIS);
+        try (RawPeer attacker = new RawPeer(port.accept())) {
+            attacker.say("INFO {}");
+            return attacker.readToEnd();
+        }
+    }
+
+    @Test
     void shouldTryEachUrlAndGiveUpWhenThePolicySaysSo() throws Exception {
         List<Integer> failureCounts = new CopyOnWriteArrayList<>();
         RetryPolicy twice = failures -> {
@@ -181,7 +212,7 @@ class DiallerTest {
         try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             node.dial(dialTls(trusted, trusted), false, NEVER, "127.0.0.1:" + port.getLocalPort());
             try (RawPeer attacker = new RawPeer(port.accept())) {
-                attacker.say("INFO {}", "INFO {}");
+                attacker.say("INFO {\"tls_required\":true}", "INFO {}");
             }
             MinimalDialect dialect = node.nextDialled();
             result(dialect.closed);

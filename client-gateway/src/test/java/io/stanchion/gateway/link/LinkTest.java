@@ -3,6 +3,7 @@ package io.stanchion.gateway.link;
 import static io.stanchion.gateway.link.LinkFixture.NO_TIMEOUTS;
 import static io.stanchion.gateway.link.LinkFixture.result;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +12,7 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.net.LeakDetectorExtension;
@@ -269,6 +271,48 @@ class LinkTest {
         modest.say("LS+ b");
         modest.roundTrip();
         assertThat(node.router.hasInterest(Subject.of("b"))).isTrue();
+    }
+
+    @Test
+    void shouldChargeTheQueueGroupsOfAMessageWhosePayloadNeverComes() throws Exception {
+        start(LIMITS, NO_TIMEOUTS);
+        RawPeer peer = node.logIn(listener, "{}");
+        long ofLink = takenBytes();
+
+        peer.say(IntStream.range(0, 10_000).mapToObj(Integer::toString).collect(joining(" ", "LMSG a | ", " 1")));
+        await().until(() -> takenBytes() > ofLink + 500_000);
+
+        peer.say("x", "LMSG a 1", "x");
+        await().until(() -> takenBytes() == ofLink);
+    }
+
+    @Test
+    void shouldChargeALargeConnectBeforeAndAfterTheLogin() throws Exception {
+        start(LIMITS, NO_TIMEOUTS);
+        String objects = "[" + "{},".repeat(20_000) + "{}]"; // more than 1.6 MB of heap
+        long fitting = Runtime.getRuntime().maxMemory() / LinkContext.LOGIN_PART / 1_600_000;
+        node.logIn(listener, "{\"objects\":" + objects + "}");
+        assertThat(takenBytes()).isGreaterThan(1_600_000);
+
+        for (int i = 0; i <= fitting; i++) {
+            node.connect(listener).say("CONNECT {\"stall\":true,\"objects\":" + objects + "}");
+        }
+
+        await().until(() -> node.totals().failedHandshakes() > 0);
+    }
+
+    @Test
+    void shouldSkipALineAtWhichTheOtherServerWouldEndTheLink() throws Exception {
+        start(LIMITS.withControlLineMaxBytes(100), NO_TIMEOUTS);
+        RawPeer peer = subscriber("{}", ">");
+        String tooLong = "x".repeat(1600);
+
+        var unused = node.router.subscribe(Subject.of(tooLong), null, Scope.CLUSTER, message -> true);
+        node.router.publish(message(tooLong, "first"));
+        node.router.publish(message("a", "second"));
+
+        assertThat(peer.roundTrip()).containsExactly("LMSG a 6", "second");
+        assertThat(node.totals().traffic().outOversized()).isOne();
     }
 
     private long takenBytes() {

@@ -12,7 +12,7 @@ import io.stanchion.proto.Login;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** The smallest handshake in the spelling of leaf links: INFO, TLS if either side has it, CONNECT, INFO. Then it binds the global account. */
+/** The smallest handshake in the spelling of leaf links: INFO, TLS if the acceptor has it, CONNECT, INFO. Then it binds the global account. */
 final class MinimalDialect implements Dialect {
     final Link link;
     final CompletableFuture<LinkBinding> bound = new CompletableFuture<>();
@@ -35,13 +35,13 @@ final class MinimalDialect implements Dialect {
     @Override
     public void onOpen() {
         if (!link.isDialled()) {
-            link.sendInfo(context.newInfo());
-            secure(() -> {});
+            link.sendInfo(context.newInfo().putIfSet("tls_required", hasTls));
+            secure(hasTls, () -> {});
         }
     }
 
-    private void secure(Runnable next) {
-        if (hasTls) {
+    private void secure(boolean isRequired, Runnable next) {
+        if (isRequired) {
             link.startTls(next);
         } else {
             next.run();
@@ -55,12 +55,17 @@ final class MinimalDialect implements Dialect {
             return;
         }
         hasSentConnect = true;
-        secure(() -> link.sendConnect(context.newInfo()
-                .putCredentials(Objects.requireNonNull(link.url()).credentials())));
+        secure(
+                info.flag("tls_required"),
+                () -> link.sendConnect(context.newInfo()
+                        .putCredentials(Objects.requireNonNull(link.url()).credentials())));
     }
 
     @Override
     public void onConnect(LinkJson connect) {
+        if (connect.flag("stall")) { // as if the password check were slow
+            return;
+        }
         link.authenticate(authenticator, connect.credentials(), "", user -> {
             link.sendInfo(context.newInfo());
             establish(connect);

@@ -142,9 +142,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
         int payloadStart = old.readerIndex() + request.headerBytes();
         int payloadBytes = old.readableBytes() - request.headerBytes();
         if (ChunkedBuffer.isChunked(old)) {
-            ChunkedBuffer shared = new ChunkedBuffer(() -> {});
-            shared.append(headers);
-            return shared.addComponent(true, old.retainedSlice(payloadStart, payloadBytes));
+            return ChunkedBuffer.join(headers, old.slice(payloadStart, payloadBytes));
         }
         byte[] content = new byte[headers.length + payloadBytes];
         System.arraycopy(headers, 0, content, 0, headers.length);

@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The content of a large message, in many small arrays. One array of this size would need contiguous heap, which can take a full garbage
@@ -20,15 +22,46 @@ public final class ChunkedBuffer extends CompositeByteBuf {
 
     private final Runnable onReleased;
 
+    /** Shared with the buffers that are made of this one. */
+    private final AtomicReference<CompletableFuture<Void>> transfers;
+
     /** @param onReleased called once, on the thread that releases the buffer last; must not block */
     public ChunkedBuffer(Runnable onReleased) {
+        this(onReleased, new AtomicReference<>(CompletableFuture.completedFuture(null)));
+    }
+
+    private ChunkedBuffer(Runnable onReleased, AtomicReference<CompletableFuture<Void>> transfers) {
         super(UnpooledByteBufAllocator.DEFAULT, false, Integer.MAX_VALUE);
         this.onReleased = onReleased;
+        this.transfers = transfers;
     }
 
     /** Whether this is such a buffer, or a slice of one. */
     public static boolean isChunked(ByteBuf content) {
         return content instanceof ChunkedBuffer || content.unwrap() instanceof ChunkedBuffer;
+    }
+
+    private static ChunkedBuffer sourceOf(ByteBuf content) {
+        return content instanceof ChunkedBuffer whole ? whole : (ChunkedBuffer) content.unwrap();
+    }
+
+    /** The head, followed by chunked content, which is retained and not copied. The caller releases the result. */
+    public static ByteBuf join(byte[] head, ByteBuf content) {
+        ChunkedBuffer joined = new ChunkedBuffer(() -> {}, sourceOf(content).transfers);
+        joined.append(head);
+        return joined.addComponent(true, content.retainedSlice());
+    }
+
+    /** Retains chunked content for a transfer that later messages can overtake. Releasing the result ends the transfer. */
+    public static ByteBuf retainForTransfer(ByteBuf content) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        sourceOf(content).transfers.updateAndGet(earlier -> CompletableFuture.allOf(earlier, ended));
+        return new ChunkedBuffer(() -> ended.complete(null)).addComponent(true, content.retainedSlice());
+    }
+
+    /** Completes, on any thread, when the transfers of chunked content that have begun so far have ended. */
+    public static CompletableFuture<Void> transfersOf(ByteBuf content) {
+        return sourceOf(content).transfers.get().copy();
     }
 
     /** Appends an array without a copy. */

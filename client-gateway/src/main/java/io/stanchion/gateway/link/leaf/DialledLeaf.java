@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class DialledLeaf implements Dialect {
     private static final long MINIMUM_VERSION_DELAY_MILLIS = 5_000;
 
-    /** The heap of parsed permissions, for each byte of their JSON. The worst case is a list of one-letter subjects. */
-    private static final int HEAP_PER_JSON_BYTE = 48;
+    /** Parsed permissions take at most this many times the heap of their JSON. */
+    private static final int PERMISSIONS_FACTOR = 3;
 
     private final LinkContext context;
     private final Link link;
@@ -134,7 +134,7 @@ final class DialledLeaf implements Dialect {
         LinkIdentity identity =
                 new LinkIdentity(info.text("server_id"), name, info.text("cluster"), remote.account(), "", true);
         if (!link.establish(ClientMemory.Owner.of(remote.account(), "", link.id()), identity)
-                || !link.tryCharge((long) info.encodedBytes() * HEAP_PER_JSON_BYTE)) {
+                || !link.tryCharge(PERMISSIONS_FACTOR * info.heapBytes())) {
             return;
         }
         link.acceptPeerLimits(info);

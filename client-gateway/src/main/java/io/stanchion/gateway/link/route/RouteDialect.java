@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * so other servers hear of the route only after the PONG.
  */
 final class RouteDialect implements Dialect {
-    /** The heap for one byte of INFO: its addresses are strings in several lists. */
-    private static final int HEAP_BYTES_PER_INFO_BYTE = 4;
+    /** What a route keeps of an INFO takes at most this many times the heap of its JSON. */
+    private static final int INFO_FACTOR = 3;
 
     private final Routes routes;
     private final LinkContext context;
@@ -46,6 +46,7 @@ final class RouteDialect implements Dialect {
     private @Nullable Authenticator checkedBy;
     private @Nullable Greeting sent;
     private SubjectRules peerExports = SubjectRules.ALL;
+    private long changedInfoBytes;
 
     // Null until the route is registered.
     private @Nullable RoutedServer peer;
@@ -96,10 +97,11 @@ final class RouteDialect implements Dialect {
         if (named.isEmpty() || named.equals(own) || greetingOfPeer.flag("cluster_dynamic")) {
             return true;
         }
+        String shown = LinkIdentity.printable(named);
         link.fail(
-                "the server is in the cluster " + named + ", and this node in " + own
+                "the server is in the cluster " + shown + ", and this node in " + own
                         + "; give both the same cluster.name",
-                "Rejecting connection, cluster name \"" + named + "\" does not match \"" + own + "\"",
+                "Rejecting connection, cluster name \"" + shown + "\" does not match \"" + own + "\"",
                 CloseReason.WRONG_CLUSTER);
         return false;
     }
@@ -144,7 +146,7 @@ final class RouteDialect implements Dialect {
         }
         peer = new RoutedServer(context, link, described);
         if (link.establish(Link.TRUSTED_OWNER, identity(described, info))
-                && link.tryCharge((long) HEAP_BYTES_PER_INFO_BYTE * info.encodedBytes())) {
+                && link.tryCharge(INFO_FACTOR * info.heapBytes())) {
             start(peer, info);
         }
     }
@@ -209,6 +211,11 @@ final class RouteDialect implements Dialect {
             awaitControlThread();
             return;
         }
+        link.release(changedInfoBytes);
+        changedInfoBytes = INFO_FACTOR * info.heapBytes();
+        if (!link.tryCharge(changedInfoBytes)) {
+            return;
+        }
         peerExports = info.rules("export");
         link.identify(identity(server.info(), info));
         Objects.requireNonNull(accounts).change(permissions());
@@ -245,7 +252,7 @@ final class RouteDialect implements Dialect {
                 described.serverName(),
                 context.clusterName(),
                 "",
-                login.user(),
+                LinkIdentity.printable(login.user()),
                 target != null && target.isConfigured(),
                 info.rules("import"),
                 info.rules("export"));

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.link.route;
 
 import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.net.ClientAddresses;
 import java.util.List;
@@ -42,7 +43,7 @@ record RouteInfo(
         String seen = (remoteIp.contains(":") ? "[" + remoteIp + "]" : remoteIp) + ":" + info.number("port");
         return new RouteInfo(
                 info.text("server_id"),
-                info.text("server_name"),
+                LinkIdentity.printable(info.text("server_name")),
                 parse(info.has("ip") ? info.text("ip") : seen).orElse(""),
                 info.flag("auth_required"),
                 info.flag("lnoc"),

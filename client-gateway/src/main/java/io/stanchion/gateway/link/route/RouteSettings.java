@@ -65,7 +65,7 @@ record RouteSettings(
         return config.routes().stream()
                 .filter(route -> !route.user().isEmpty())
                 .findFirst()
-                .map(url::withLoginOf)
+                .map(url::withSchemeAndLoginOf)
                 .orElse(url);
     }
 

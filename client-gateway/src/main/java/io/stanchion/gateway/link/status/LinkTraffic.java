@@ -3,8 +3,8 @@ package io.stanchion.gateway.link.status;
 /**
  * The messages that have crossed links, and the bytes of their headers and payloads.
  *
- * @param inOversized skipped because they exceed this node's {@code max_payload}
- * @param outOversized skipped because they exceed that of the other server
+ * @param inOversized skipped because they exceed this node's {@code max_payload}, or have waited too long for memory
+ * @param outOversized skipped because they exceed {@code max_payload} of the other server, or the limit for a line
  */
 public record LinkTraffic(
         long inMessages, long inBytes, long inOversized, long outMessages, long outBytes, long outOversized) {

@@ -69,6 +69,11 @@ final class OutboundLink extends ClusterLink {
         });
     }
 
+    /** Any thread. */
+    boolean hasLoginOfUrl() {
+        return !Objects.requireNonNull(link.url()).credentials().isEmpty();
+    }
+
     private boolean checkCluster(LinkJson info) {
         String found = LinkIdentity.printable(info.text("gateway"));
         if (found.isEmpty()) {

@@ -29,6 +29,9 @@ final class RemoteCluster {
     /** The addresses from the latest INFO on the outbound link, and from gossip since then. They outlive the link. */
     private List<String> remembered = List.of();
 
+    /** The addresses from a server that has the login of a configured URL. No other source may decide where that login is sent. */
+    private List<String> trusted = List.of();
+
     /** The addresses that other nodes of this cluster know from their links. */
     private List<String> ofOtherNodes = List.of();
 
@@ -82,6 +85,9 @@ final class RemoteCluster {
     void onAddressesChanged(OutboundLink link) {
         if (!link.peer().addresses().isEmpty()) {
             remembered = link.peer().addresses();
+            if (link.hasLoginOfUrl()) {
+                trusted = remembered;
+            }
             updateDialler();
         }
     }
@@ -100,7 +106,7 @@ final class RemoteCluster {
     private void updateDialler() {
         Stream<String> all =
                 Stream.of(linked().addresses(), ofOtherNodes, remembered).flatMap(List::stream);
-        dialler.discover(ClusterInfo.of(name, all).addresses());
+        dialler.discover(trusted, ClusterInfo.of(name, all).addresses());
     }
 
     /** What this node knows from its own open links. Only this is told to the other nodes, so that they forget a cluster that is gone. */

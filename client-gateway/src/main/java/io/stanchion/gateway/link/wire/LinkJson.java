@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class LinkJson {
     private static final int DEPTH_MAX = 16;
 
+    // Upper bounds for the heap, each without the content.
+    private static final int OBJECT_BYTES = 160;
+    private static final int FIELD_BYTES = 56;
+    private static final int LIST_BYTES = 80;
+    private static final int VALUE_BYTES = 56;
+
     /** By default, Jackson keeps thousands of field names for the life of the factory, whatever their length. */
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -34,8 +40,6 @@ public final class LinkJson {
 
     /** Values are strings, booleans, longs, {@link RawNumber}s, lists of values, and objects of this class. */
     private final Map<String, Object> fields = new LinkedHashMap<>();
-
-    private int encodedBytes;
 
     /** A number that is no {@code long}. It is kept only to be passed on. */
     private record RawNumber(String text) {}
@@ -47,7 +51,6 @@ public final class LinkJson {
             if (json == null || parser.nextToken() != null) {
                 throw new IOException("other text than one JSON object");
             }
-            json.encodedBytes = text.length();
             return json;
         } catch (JsonProcessingException e) {
             throw new IOException("invalid JSON");
@@ -122,9 +125,27 @@ public final class LinkJson {
         }
     }
 
-    /** The length of the text from which this object was parsed; 0 for any other object. */
-    public int encodedBytes() {
-        return encodedBytes;
+    /** An upper bound. It can be fifty times the length of the text. */
+    public long heapBytes() {
+        long bytes = OBJECT_BYTES;
+        for (Map.Entry<String, Object> field : fields.entrySet()) {
+            bytes += FIELD_BYTES + heapBytes(field.getKey()) + heapBytes(field.getValue());
+        }
+        return bytes;
+    }
+
+    private static long heapBytes(Object value) {
+        if (value instanceof LinkJson object) {
+            return object.heapBytes();
+        }
+        if (value instanceof List<?> values) {
+            return LIST_BYTES
+                    + values.stream().mapToLong(each -> heapBytes(each)).sum();
+        }
+        if (value instanceof RawNumber number) {
+            return VALUE_BYTES + heapBytes(number.text);
+        }
+        return VALUE_BYTES + (value instanceof String text ? 2L * text.length() : 0);
     }
 
     /** The copy shares nested objects. */

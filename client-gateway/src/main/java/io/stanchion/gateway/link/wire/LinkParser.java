@@ -28,6 +28,9 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
     /** A greater weight counts as this one, so that sums of weights do not overflow. */
     public static final int WEIGHT_MAX = 1 << 16;
 
+    /** As in nats-server, the lines of servers may be this many times {@code max_control_line}. */
+    private static final int LINE_FACTOR = 16;
+
     private static final Subject UNNAMED_CLUSTER = Subject.of("");
     private static final int CRLF_BYTES = 2;
     private static final int SNIPPET_LENGTH_MAX = 128;
@@ -59,6 +62,22 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
         this.largePayloads = largePayloads;
     }
 
+    /** The limit for the lines of a link, given that for the lines of a client. */
+    public static int lineMaxBytes(int controlLineMaxBytes) {
+        return (int) Math.min((long) LINE_FACTOR * controlLineMaxBytes, Integer.MAX_VALUE);
+    }
+
+    /** The heap that the parser keeps of the latest message line. */
+    public long lineHeapBytes() {
+        return frame.heapBytes();
+    }
+
+    /** Discards the content of the current message. No byte of it may have been read yet. */
+    public void skipPayload() {
+        state = State.SKIPPED_PAYLOAD;
+        unskippedBytes = frame.contentLength() + CRLF_BYTES;
+    }
+
     /** Accepts interest and messages from here on. So nobody can make this node buffer a payload before a login. */
     public void acceptTraffic() {
         acceptsTraffic = true;
@@ -75,7 +94,7 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
             case CONTROL_LINE -> readControlLine(in, sink);
             case PAYLOAD -> readPayload(in, sink);
             case LARGE_PAYLOAD -> readLargePayload(in, sink);
-            case SKIPPED_PAYLOAD -> skipPayload(in);
+            case SKIPPED_PAYLOAD -> readSkippedPayload(in);
         };
     }
 
@@ -176,10 +195,8 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
         if (!frame.readLine(line, prefixCount, isOfSpoke || verb == LinkVerb.HMSG ? 2 : 1)) {
             failArguments(verb, sink);
         } else if (frame.contentLength() > sink.payloadMaxBytes()) {
-            state = State.SKIPPED_PAYLOAD;
-            unskippedBytes = frame.contentLength() + CRLF_BYTES;
+            skipPayload();
             sink.onOversized(frame);
-            frame.clear();
         } else {
             state = frame.contentLength() > ChunkedBuffer.SMALL_BYTES_MAX ? State.LARGE_PAYLOAD : State.PAYLOAD;
         }
@@ -212,7 +229,7 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
         }
     }
 
-    private boolean skipPayload(ByteBuf in) {
+    private boolean readSkippedPayload(ByteBuf in) {
         int count = Math.min(unskippedBytes, in.readableBytes());
         in.skipBytes(count);
         unskippedBytes -= count;

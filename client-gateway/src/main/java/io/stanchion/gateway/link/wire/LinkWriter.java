@@ -36,13 +36,18 @@ public final class LinkWriter {
         unsubscribeHasCluster = true;
     }
 
-    /** Holds the last line until the next one is encoded. */
+    /** Holds the last line until the next one is encoded, or until {@link #shrink}. */
     public byte[] array() {
         return bytes;
     }
 
     public int length() {
         return length;
+    }
+
+    /** Drops the temporary array of a long line, which an idle link would keep otherwise. */
+    public void shrink() {
+        bytes = kept;
     }
 
     public void encode(InterestLine line) {

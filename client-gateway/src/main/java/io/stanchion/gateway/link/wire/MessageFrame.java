@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class MessageFrame {
     private static final Subject NO_SUBJECT = Subject.of("");
 
-    /** A longer list is not kept until the next message, because nobody is charged for its memory. */
-    private static final int KEPT_QUEUES_MAX = 8;
-
     private @Nullable Subject spokeCluster;
     private @Nullable Subject account;
     private Subject subject = NO_SUBJECT;
@@ -124,6 +121,19 @@ public final class MessageFrame {
         }
     }
 
+    /** The heap of the names, which stay until the next message. */
+    long heapBytes() {
+        long bytes = heapBytes(spokeCluster) + heapBytes(account) + heapBytes(subject) + heapBytes(reply);
+        for (int i = 0; i < queues.size(); i++) {
+            bytes += Long.BYTES + queues.get(i).heapBytes();
+        }
+        return bytes;
+    }
+
+    private static long heapBytes(@Nullable Subject name) {
+        return name == null ? 0 : name.heapBytes();
+    }
+
     void setContent(ByteBuf buffer, int start) {
         source = buffer;
         contentStart = start;
@@ -131,8 +141,5 @@ public final class MessageFrame {
 
     void clear() {
         source = Unpooled.EMPTY_BUFFER;
-        if (queues.size() > KEPT_QUEUES_MAX) {
-            queues = List.of();
-        }
     }
 }

@@ -296,7 +296,8 @@ class ReferenceRoutesTest {
     @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
-    void shouldDialWithPasswordAndTls(Version version, @TempDir Path directory) throws Exception {
+    void shouldDialWithAPasswordAndOnlyWithTheRightCertificate(Version version, @TempDir Path directory)
+            throws Exception {
         TestKeys keys = TestKeys.generate(directory, "member", "localhost");
         TlsSettings tls = RoutesTest.tls(keys);
         real = startReal(version, "real", cluster(routePort, """
@@ -304,8 +305,13 @@ class ReferenceRoutesTest {
                 tls { cert_file: "%1$s", key_file: "%2$s", ca_file: "%1$s", timeout: 30 }
                 """.formatted(keys.certificateFile(), keys.keyFile())));
 
-        node = resources.add(new RouteNode(
-                "a", settings().with(own -> own.tls = tls).dialling("route:s3cret@localhost:" + routePort)));
+        TlsSettings untrusted = RoutesTest.tls(TestKeys.generate(directory, "untrusted", "localhost"));
+        RouteNode.Settings settings = settings().dialling("route:s3cret@localhost:" + routePort);
+        node = resources.add(new RouteNode("a", settings.with(own -> own.tls = untrusted)));
+        real.awaitLog("TLS route handshake error");
+        assertThat(node.peers()).isEmpty();
+
+        node.reload(settings.with(own -> own.tls = tls));
 
         Traffic.assertOneCopyForEachSubscription(here("A"), there("A"));
     }

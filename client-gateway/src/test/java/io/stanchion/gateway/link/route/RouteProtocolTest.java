@@ -227,6 +227,27 @@ class RouteProtocolTest {
     }
 
     @Test
+    void shouldChargeARouteForEachAccountAndForItsLatestPermissions() throws IOException {
+        RawPeer peer = join("R", "");
+        long ofRoute = takenBytes();
+
+        node.router("NEW");
+        await().until(() -> takenBytes() > ofRoute);
+
+        peer.say(info("R", ",\"export\":{\"deny\":[" + "\"a\",".repeat(10_000) + "\"a\"]}"));
+        peer.roundTrip();
+        assertThat(takenBytes()).isGreaterThan(ofRoute + 1_000_000);
+
+        peer.say(info("R", ""));
+        peer.roundTrip();
+        assertThat(takenBytes()).isLessThan(ofRoute + 100_000);
+    }
+
+    private long takenBytes() {
+        return node.server.state().clientMemory().takenBytes();
+    }
+
+    @Test
     void shouldTakeTheImportedSystemRequestsInTheSystemAccountOnly() throws IOException {
         String request = "$SYS.REQ.SERVER.PING.CONNZ";
         RawPeer peer = join("R", "");

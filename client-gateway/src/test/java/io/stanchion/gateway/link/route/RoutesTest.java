@@ -13,6 +13,7 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,6 +77,7 @@ class RoutesTest {
         awaitPeers(one, "seed", "two");
     }
 
+    @Soak
     @Test
     void shouldExpectTheConfiguredHostNameInTheCertificateOfALearnedServer(@TempDir Path directory) throws Exception {
         TlsSettings tls = tls(TestKeys.generate(directory, "member", "localhost"));

@@ -279,6 +279,24 @@ class ReferenceSuperClusterTest {
         assertThat(suspicious.links()).isEmpty();
     }
 
+    @Soak
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldLinkOnlyWithTheRightPasswordAndPort(Version version) throws Exception {
+        TestNode near = named("near").withLogin("u", "guess").start(resources);
+        String login = "authorization { user: u, password: secret }\n";
+        ReferenceServer far = start(version, "far-1", ACCOUNTS + gateway("far", farPort, login + dialling(near)));
+        far.awaitLog("Authorization Violation");
+
+        near.reload(near.settings().dialling("far", farPort).dialling("typo", far.port()));
+        far.awaitLog("authentication error");
+        assertThat(near.links()).allMatch(link -> link.identity().cluster().equals("far") && link.isDialled());
+
+        near.reload(near.settings().withLogin("u", "secret"));
+        connect(near, far, "A");
+        assertThat(near.outbound()).containsExactly("far");
+    }
+
     private static TlsSettings tls(TestKeys own, TestKeys authority) throws Exception {
         return new TlsSettings(
                 List.of(new TlsSettings.Files(own.certificateFile(), own.keyFile())),

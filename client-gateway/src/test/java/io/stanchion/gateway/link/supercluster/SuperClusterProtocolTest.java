@@ -15,6 +15,7 @@ import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.link.NodeFacts.Topic;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.security.Password;
+import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.List;
@@ -225,6 +226,25 @@ class SuperClusterProtocolTest {
         far.close();
 
         assertThat(accept(second, info("far")).read()).contains("'pass':'secret'");
+    }
+
+    @Test
+    void shouldSendTheLoginOfAUrlToNoAddressThatAnotherSourceHasNamed() throws Exception {
+        ServerSocket named = listen();
+        ServerSocket namedByNamed = listen();
+        TestNode node = named("near")
+                .withLogin("own", "shared")
+                .dialling("far", "nats://u:secret@127.0.0.1:" + LoopbackPorts.free(1))
+                .start(resources);
+
+        dial(node, "CONNECT {'gateway':'far','user':'own','pass':'shared'}", info("far", named.getLocalPort()));
+        ScriptedServer impostor = accept(named, info("far"), info("far", namedByNamed.getLocalPort()));
+        assertThat(impostor.read()).contains("'pass':'shared'");
+        impostor.sync();
+        named.close();
+        impostor.close();
+
+        assertThat(accept(namedByNamed, info("far")).read()).contains("'pass':'shared'");
     }
 
     @Test

@@ -176,7 +176,7 @@ public final class MeshLink implements AutoCloseable {
         if (open != null && ChunkedBuffer.isChunked(message.content())) {
             RoutedMessage header =
                     RoutedMessages.header(account, message, queueGroups, origin).build();
-            ByteBuf content = message.content().retainedSlice();
+            ByteBuf content = ChunkedBuffer.retainForTransfer(message.content());
             sent.addLarge(content.readableBytes());
             run(() -> offer(open, header, content));
         } else if (open != null) {

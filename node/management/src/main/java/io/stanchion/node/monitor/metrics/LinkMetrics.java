@@ -47,10 +47,13 @@ final class LinkMetrics {
         traffic("in_bytes", "Bytes of these messages", LinkTraffic::inBytes);
         traffic("out_messages", "Messages to other servers", LinkTraffic::outMessages);
         traffic("out_bytes", "Bytes of these messages", LinkTraffic::outBytes);
-        traffic("in_oversized_messages", "Skipped because of max_payload of this node", LinkTraffic::inOversized);
+        traffic(
+                "in_oversized_messages",
+                "Skipped because of max_payload or the memory of this node",
+                LinkTraffic::inOversized);
         traffic(
                 "out_oversized_messages",
-                "Skipped because of max_payload of the other server",
+                "Skipped because of max_payload or max_control_line of the other server",
                 LinkTraffic::outOversized);
         counter(
                 "failed_handshakes",
