@@ -46,8 +46,14 @@ public enum LinkKind {
             case HUB -> block("leafnodes", listener, options);
             case SPOKE -> block("leafnodes", "remotes: [{ urls: " + serverUrls + " }]", options);
             case SUPER_CLUSTER ->
-                block("gateway", "name: near", listener, "gateways: [{ name: far, urls: " + serverUrls + " }]", options);
-            case ROUTE -> block("cluster", "name: near", "nats_routes: true", listener, "routes: " + serverUrls, options);
+                block(
+                        "gateway",
+                        "name: near",
+                        listener,
+                        "gateways: [{ name: far, urls: " + serverUrls + " }]",
+                        options);
+            case ROUTE ->
+                block("cluster", "name: near", "nats_routes: true", listener, "routes: " + serverUrls, options);
         };
     }
 

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -61,7 +62,7 @@ public final class ChunkedBuffer extends CompositeByteBuf {
 
     /** Completes, on any thread, when the transfers of chunked content that have begun so far have ended. */
     public static CompletableFuture<Void> transfersOf(ByteBuf content) {
-        return sourceOf(content).transfers.get().copy();
+        return Objects.requireNonNull(sourceOf(content).transfers.get()).copy();
     }
 
     /** Appends an array without a copy. */

@@ -118,7 +118,8 @@ class RoutingOverLinksIT {
 
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldServeEachSubscriptionAndEachQueueOnceUntilItsInterestEnds(LinkKind kind, Version version) throws Exception {
+    void shouldServeEachSubscriptionAndEachQueueOnceUntilItsInterestEnds(LinkKind kind, Version version)
+            throws Exception {
         try (LinkedCluster linked = LinkedCluster.start(kind, version, 3)) {
             List<Client> all = new ArrayList<>(connectToEach(linked.cluster(), ""));
             Client far = connect(linked.reference().port(), "");

@@ -35,8 +35,8 @@ class StreamingLinkFaultsIT {
 
     @ParameterizedTest
     @MethodSource(EACH_LINK)
-    void shouldLoseNothingAcknowledgedAndServeAgainInThreeSecondsAfterTheServingNodeIsKilled(LinkKind kind, Version version)
-            throws Exception {
+    void shouldLoseNothingAcknowledgedAndServeAgainInThreeSecondsAfterTheServingNodeIsKilled(
+            LinkKind kind, Version version) throws Exception {
         try (LinkedCluster linked = LinkedCluster.start(kind, version, 3)) {
             if (linked.cluster().awaitLeader() == linked.awaitServingNode()) {
                 linked.cluster().transfer(linked.cluster().awaitFollower()); // elections are slow in tests

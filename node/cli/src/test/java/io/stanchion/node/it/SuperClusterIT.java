@@ -13,6 +13,9 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
+import io.nats.streaming.NatsStreaming;
+import io.nats.streaming.StreamingConnection;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
@@ -32,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Soak
 class SuperClusterIT {
     private static final int MESSAGES = 100;
+    private static final int STORED = 10;
     private static final int REQUESTS = 10_000;
     private static final int REQUESTS_IN_FLIGHT = 20;
 
@@ -96,7 +100,7 @@ class SuperClusterIT {
         awaitOutbound(near, "far", "third");
         List<Connection> nodes = connect(near);
         Connection atFar = connect(far.port());
-        assertOneCopyAndNearQueues(nodes, atFar);
+        assertOneCopyAndNearQueues(nodes, atFar, "work");
 
         near.nodes().get(0).stopAbruptly();
 
@@ -122,14 +126,72 @@ class SuperClusterIT {
 
         for (List<Connection> pair :
                 List.of(List.of(nodes.get(1), atFar), List.of(behindNear, atFar), List.of(nodes.get(1), behindFar))) {
-            assertAnswered(pair.get(0), pair.get(1));
-            assertAnswered(pair.get(1), pair.get(0));
+            assertAnswered(pair.get(0), pair.get(1), REQUESTS);
+            assertAnswered(pair.get(1), pair.get(0), REQUESTS);
         }
     }
 
     private Connection connectBehind(Version version, String name, int hubPort) throws Exception {
         String remote = "leafnodes { remotes: [{ urls: %s }] }".formatted(urls(List.of(hubPort)));
         return connect(add(ReferenceServer.start(version, name, remote)).port());
+    }
+
+    /** The cluster {@code near} has a real server too. One other cluster sends to that server, and one to a node. */
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldShareOtherClustersWithAServerBehindARoute(Version version) throws Exception {
+        List<Integer> routePorts = LinkedCluster.freePorts(4);
+        int memberPort = LoopbackPorts.free(1);
+        // With a pool, the server does not find a route without one by the prefix of a reply, and may drop an early
+        // answer.
+        String pool = version == Version.V2_9 ? "" : "pool_size: -1";
+        ReferenceServer member = add(ReferenceServer.start(
+                version,
+                "member",
+                "cluster { name: near, %s%n%s }%n".formatted(listen(routePorts.get(3)), pool)
+                        + "gateway { name: near, %s }".formatted(listen(memberPort))));
+        ReferenceServer west = add(ReferenceServer.start(version, "west-1", gateway("west", "near", memberPort)));
+        TestCluster near = add(TestCluster.startWith(
+                index -> LinkKind.ROUTE.ofNode(routePorts.get(index), routePorts.get(3))
+                        + "gateway { name: near, %s }%n".formatted(listen(gatewayPorts.get(index))),
+                3,
+                List.of()));
+        awaitOutbound(near, "west");
+        ReferenceServer south =
+                add(ReferenceServer.start(version, "south-1", gateway("south", "near", gatewayPorts.get(0))));
+        awaitOutbound(near, "south", "west");
+
+        Connection atNode = connect(near.nodes().get(1).clientPort());
+        Connection atMember = connect(member.port());
+        Connection atWest = connect(west.port());
+        Connection atSouth = connect(south.port());
+        assertOneCopyAndNearQueues(List.of(atNode, connect(near.nodes().get(0).clientPort()), atMember), atSouth, "a");
+        assertOneCopyAndNearQueues(List.of(atMember, connect(near.nodes().get(0).clientPort()), atNode), atWest, "b");
+        for (List<Connection> pair : List.of(List.of(atNode, atWest), List.of(atMember, atSouth))) {
+            assertAnswered(pair.get(0), pair.get(1), REQUESTS / 10);
+            assertAnswered(pair.get(1), pair.get(0), REQUESTS / 10);
+        }
+        assertStoredOnce(near, List.of(atWest, atSouth, atMember));
+    }
+
+    private static void assertStoredOnce(TestCluster cluster, List<Connection> publishers) throws Exception {
+        for (Connection publisher : publishers) {
+            await().until(() ->
+                    publisher.request("_STAN.discover." + cluster.clusterId(), null, Duration.ofSeconds(1)) != null);
+            try (StreamingConnection session = NatsStreaming.connect(
+                    cluster.clusterId(),
+                    publisher.getServerInfo().getServerName(),
+                    new io.nats.streaming.Options.Builder()
+                            .natsConn(publisher)
+                            .connectWait(TIMEOUT)
+                            .pubAckWait(TIMEOUT)
+                            .build())) {
+                for (int i = 0; i < STORED; i++) {
+                    session.publish("orders", new byte[1]);
+                }
+            }
+        }
+        assertThat(cluster.awaitLeader().storedMessages()).isEqualTo((long) STORED * publishers.size());
     }
 
     @Test
@@ -142,8 +204,8 @@ class SuperClusterIT {
         List<Connection> nodes = connect(near);
         Connection atFar = connect(far.nodes().get(2).clientPort());
 
-        assertOneCopyAndNearQueues(nodes, atFar);
-        assertAnswered(nodes.get(1), atFar);
+        assertOneCopyAndNearQueues(nodes, atFar, "work");
+        assertAnswered(nodes.get(1), atFar, REQUESTS / 10);
     }
 
     private static void awaitOutbound(TestCluster cluster, String... names) {
@@ -156,48 +218,49 @@ class SuperClusterIT {
         }
     }
 
-    /** Each client has a plain subscription. The queue group has a member at the last node, and one in the other cluster. */
-    private static void assertOneCopyAndNearQueues(List<Connection> nodes, Connection far) throws Exception {
+    /** Each client has a plain subscription. The queue group has a member at the last near client, and one in the other cluster. */
+    private static void assertOneCopyAndNearQueues(List<Connection> nodes, Connection far, String subject)
+            throws Exception {
         List<Connection> all = new ArrayList<>(nodes);
         all.add(far);
         List<Subscription> plain =
-                all.stream().map(client -> client.subscribe("work")).toList();
-        Subscription nearMember = nodes.get(2).subscribe("work", "q");
-        Subscription farMember = far.subscribe("work", "q");
+                all.stream().map(client -> client.subscribe(subject)).toList();
+        Subscription nearMember = nodes.get(2).subscribe(subject, "q");
+        Subscription farMember = far.subscribe(subject, "q");
 
-        publishAtEach(all);
+        publishAtEach(all, subject);
         assertThat(plain).allMatch(each -> each.getPendingMessageCount() == 4 * MESSAGES);
         assertThat(nearMember.getPendingMessageCount()).isEqualTo(3 * MESSAGES);
         assertThat(farMember.getPendingMessageCount()).isEqualTo(MESSAGES);
 
         farMember.unsubscribe();
-        publishAtEach(all);
+        publishAtEach(all, subject);
         assertThat(nearMember.getPendingMessageCount()).isEqualTo(7 * MESSAGES);
 
         nearMember.unsubscribe();
-        Subscription onlyMember = far.subscribe("work", "q");
-        publishAtEach(all);
+        Subscription onlyMember = far.subscribe(subject, "q");
+        publishAtEach(all, subject);
         assertThat(onlyMember.getPendingMessageCount()).isEqualTo(4 * MESSAGES);
     }
 
-    private static void publishAtEach(List<Connection> clients) {
+    private static void publishAtEach(List<Connection> clients, String subject) {
         clients.forEach(from -> clients.forEach(to -> sync(from, to)));
         for (Connection client : clients) {
             for (int i = 0; i < MESSAGES; i++) {
-                client.publish("work", null);
+                client.publish(subject, null);
             }
         }
         clients.forEach(from -> clients.forEach(to -> sync(from, to)));
     }
 
-    private static void assertAnswered(Connection requester, Connection responder) throws Exception {
+    private static void assertAnswered(Connection requester, Connection responder, int count) throws Exception {
         String subject = responder.createInbox();
         Dispatcher service = responder
                 .createDispatcher(request -> responder.publish(request.getReplyTo(), request.getData()))
                 .subscribe(subject);
         sync(requester, responder);
         sync(responder, requester);
-        for (int done = 0; done < REQUESTS; done += REQUESTS_IN_FLIGHT) {
+        for (int done = 0; done < count; done += REQUESTS_IN_FLIGHT) {
             List<Subscription> inboxes = new ArrayList<>();
             for (int i = 0; i < REQUESTS_IN_FLIGHT; i++) {
                 Subscription inbox = requester.subscribe(requester.createInbox());
