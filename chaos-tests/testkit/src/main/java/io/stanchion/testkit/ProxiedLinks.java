@@ -55,6 +55,11 @@ public final class ProxiedLinks implements AutoCloseable {
         return listen(port) + (isLeaf ? ", no_advertise: true" : ", advertise: \"127.0.0.1:" + advertised + "\"");
     }
 
+    /** The proxy through which the requests of the real server's clients reach a node. */
+    public TcpProxy ofRequestsTo(int index) {
+        return (kind.hasServingNode() ? toServer : toNodes).get(index);
+    }
+
     /** Ends the links of one node, and refuses new ones. */
     public void cut(int index) {
         toServer.get(index).cut();

@@ -13,7 +13,9 @@ import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.core.forwarding.ServiceMode;
+import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.proto.Login;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +33,10 @@ public final class RouterLink implements AutoCloseable {
     private final InterestTable table;
     private final Origin origin;
     private final Login login;
-    private final NextHop outgoing;
+    private final Outgoing outgoing;
 
     /** What the other server has announced. Guarded by this, like the next two fields. */
-    private final Map<Key, Integer> weights = new LinkedHashMap<>();
+    private final Map<Key, Integer> weights = new ShrinkingMap<>();
 
     private long interestBytes;
     private @Nullable LinkView view;
@@ -111,8 +113,8 @@ public final class RouterLink implements AutoCloseable {
 
     /** Whether the other server has announced plain interest in exactly this pattern. Takes no lock. */
     public boolean hasAnnounced(Subject pattern) {
-        for (LinkInterest each : table.trie().at(pattern).links().all()) {
-            if (each.next().equals(outgoing) && each.queueGroup() == null) {
+        for (LinkInterest each : table.trie().at(pattern).links().plain()) {
+            if (each.next().equals(outgoing)) {
                 return true;
             }
         }
@@ -164,6 +166,11 @@ public final class RouterLink implements AutoCloseable {
         }
     }
 
+    /** Changes the {@link Router#destination} of every subscriber behind this link, as a reconnect does. */
+    public void renewPath() {
+        outgoing.path = outgoing.newPath();
+    }
+
     private void show(LinkView changed) {
         if (!isClosed) {
             table.replace(view, changed);
@@ -183,8 +190,9 @@ public final class RouterLink implements AutoCloseable {
         interestBytes = 0;
     }
 
-    private final class Outgoing implements NextHop, NextHop.Path {
+    private final class Outgoing implements NextHop {
         private final LinkPeer peer;
+        private volatile Path path = newPath();
 
         Outgoing(LinkPeer peer) {
             this.peer = peer;
@@ -192,12 +200,16 @@ public final class RouterLink implements AutoCloseable {
 
         @Override
         public @Nullable Path path() {
-            return isClosed ? null : this;
+            return isClosed ? null : path;
         }
 
-        @Override
-        public boolean isWritable() {
-            return peer.isWritable();
+        private Path newPath() {
+            return new Path() {
+                @Override
+                public boolean isWritable() {
+                    return peer.isWritable();
+                }
+            };
         }
 
         @Override

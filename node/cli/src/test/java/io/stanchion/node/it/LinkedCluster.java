@@ -3,7 +3,9 @@ package io.stanchion.node.it;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
+import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +32,7 @@ final class LinkedCluster implements AutoCloseable {
     private final ReferenceServer reference;
     private final TestCluster cluster;
     private final List<Connection> connections = new ArrayList<>();
+    private final List<StreamingConnection> sessions = new ArrayList<>();
     private final Queue<String> lost = new ConcurrentLinkedQueue<>();
 
     private LinkedCluster(LinkKind kind, ReferenceServer reference, TestCluster cluster) {
@@ -70,11 +74,29 @@ final class LinkedCluster implements AutoCloseable {
             int size,
             List<String> streamingSettings)
             throws IOException, InterruptedException {
+        return start(kind, version, ofServer, () -> TestCluster.startWith(ofNode, size, streamingSettings));
+    }
+
+    /** Starts a cluster that the caller has configured. */
+    static LinkedCluster start(LinkKind kind, Version version, String ofServer, TestCluster unstarted)
+            throws IOException, InterruptedException {
+        return start(kind, version, ofServer, () -> {
+            unstarted.startAll();
+            unstarted.awaitReady();
+            return unstarted;
+        });
+    }
+
+    private interface ClusterStart {
+        TestCluster run() throws IOException;
+    }
+
+    private static LinkedCluster start(LinkKind kind, Version version, String ofServer, ClusterStart clusterStart)
+            throws IOException, InterruptedException {
         ReferenceServer reference = ReferenceServer.start(version, "reference", ofServer);
         AutoCloseable started = reference;
         try {
-            LinkedCluster linked =
-                    new LinkedCluster(kind, reference, TestCluster.startWith(ofNode, size, streamingSettings));
+            LinkedCluster linked = new LinkedCluster(kind, reference, clusterStart.run());
             started = linked;
             linked.awaitLinks();
             return linked;
@@ -96,12 +118,42 @@ final class LinkedCluster implements AutoCloseable {
     }
 
     void awaitLinks() throws IOException, InterruptedException {
-        await().until(() -> kind == LinkKind.HUB
-                || cluster.nodes().stream()
-                        .allMatch(node -> node.page(kind.page).findValue("rtt") != null));
+        await().until(() -> kind == LinkKind.HUB || cluster.nodes().stream().allMatch(this::hasOwnLink));
+        awaitService();
+    }
+
+    /** Every streaming service answers an empty connect request. */
+    void awaitService() throws IOException, InterruptedException {
         Connection probe = connect();
         await().until(() ->
                 probe.request("_STAN.discover." + cluster.clusterId(), new byte[0], Duration.ofSeconds(1)) != null);
+    }
+
+    private boolean hasOwnLink(TestNode node) {
+        JsonNode page = node.page(kind.page);
+        return (kind == LinkKind.SUPER_CLUSTER ? page.path("outbound_gateways") : page).findValue("rtt") != null;
+    }
+
+    /** Prepares a shared cluster for the next test. */
+    void reset() throws IOException, InterruptedException {
+        closeClients();
+        lost.clear();
+        for (TestNode node : cluster.nodes()) {
+            if (!node.isRunning()) {
+                cluster.restart(node);
+            }
+        }
+        cluster.awaitReady();
+        awaitLinks();
+    }
+
+    /** Returns the serving node, which then is a follower. */
+    TestNode awaitServingFollower() {
+        TestNode serving = awaitServingNode();
+        if (cluster.awaitLeader() == serving) {
+            cluster.transfer(cluster.awaitFollower());
+        }
+        return serving;
     }
 
     TestCluster cluster() {
@@ -137,6 +189,7 @@ final class LinkedCluster implements AutoCloseable {
         Connection connection = Nats.connect(new io.nats.client.Options.Builder()
                 .server(url)
                 .ignoreDiscoveredServers()
+                .errorListener(new ErrorListener() {})
                 .connectionTimeout(TIMEOUT)
                 .build());
         connections.add(connection);
@@ -145,15 +198,17 @@ final class LinkedCluster implements AutoCloseable {
 
     /** A streaming session at the real server. */
     StreamingConnection open(String clientId) throws IOException, InterruptedException {
-        return NatsStreaming.connect(
+        StreamingConnection session = NatsStreaming.connect(
                 cluster.clusterId(),
                 clientId,
                 new Options.Builder()
                         .natsConn(connect())
                         .connectWait(TIMEOUT)
                         .pubAckWait(TIMEOUT)
-                        .connectionLostHandler((session, cause) -> lost.add(clientId))
+                        .connectionLostHandler((ended, cause) -> lost.add(clientId))
                         .build());
+        sessions.add(session);
+        return session;
     }
 
     /** The IDs of the clients that have lost their session. */
@@ -165,9 +220,22 @@ final class LinkedCluster implements AutoCloseable {
     public void close() throws IOException, InterruptedException {
         try (reference;
                 cluster) {
-            for (Connection connection : connections) {
-                connection.close();
+            closeClients();
+        }
+    }
+
+    private void closeClients() throws InterruptedException {
+        for (StreamingConnection session : sessions) {
+            try {
+                session.close();
+            } catch (IOException | TimeoutException e) {
+                // the test has failed, and has left the cluster without service
             }
         }
+        sessions.clear();
+        for (Connection connection : connections) {
+            connection.close();
+        }
+        connections.clear();
     }
 }

@@ -9,6 +9,8 @@ import io.stanchion.node.storage.DurableFile;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.raftsm.store.Store;
+import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -16,6 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
@@ -53,8 +56,19 @@ public final class BackupRestorer {
             }
             DurableFile.syncDirectory(database);
             progress.begin("opening the database", 0);
-            return inspect(database, encryption);
+            DatabaseCopy.Content content = inspect(database, encryption);
+            markRestored(root, encryption);
+            return content;
         });
+    }
+
+    /** Gives the cluster an identity of its own. Otherwise, linked servers would take it and the original for one cluster. */
+    private static void markRestored(Path root, Encryption encryption) throws IOException {
+        // A failed write also fails the flush.
+        try (Store store = Store.open(root, StoreSettings.defaults(), encryption, fault -> {})) {
+            store.machine().markRestored(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
+            store.flush(store.machine());
+        }
     }
 
     private void checkConfiguration(Manifest backup) throws IOException {
