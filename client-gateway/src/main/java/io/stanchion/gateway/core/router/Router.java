@@ -240,6 +240,11 @@ public final class Router implements MessageBus {
         return !trie().match(subject).isEmpty();
     }
 
+    /** Whether a link of this node or of another node has announced exactly this pattern. */
+    public boolean isAnnouncedByLink(Subject pattern) {
+        return !trie().at(pattern).links().isEmpty();
+    }
+
     public StreamingGuard streaming() {
         return streaming;
     }
