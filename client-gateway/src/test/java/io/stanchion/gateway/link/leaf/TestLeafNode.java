@@ -1,6 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
@@ -83,6 +84,10 @@ final class TestLeafNode implements AutoCloseable {
                 .flatMap(link -> link.accounts().stream())
                 .flatMap(account -> account.patterns().get().stream())
                 .toList();
+    }
+
+    boolean hasClosedALinkFor(CloseReason reason) {
+        return context.links().totals(LinkProtocol.LEAF).closed().containsKey(reason);
     }
 
     void changeClients(Authenticator clients) throws IOException {
