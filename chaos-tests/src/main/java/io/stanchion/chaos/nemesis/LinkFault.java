@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * <p>Requests may be lost only in an outage, which ends as soon as a node answers again. A fault of one node is held beyond that moment. So
  * another node must take over, and the return of the faulty node must cost no request.
  */
-public record LinkFault(String name, ClusterRequirements requirements, List<Step> steps) implements Nemesis {
+record LinkFault(String name, ClusterRequirements requirements, List<Step> steps) implements Nemesis {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final long BETWEEN_MILLIS = 2_000;
 
@@ -100,7 +100,7 @@ public record LinkFault(String name, ClusterRequirements requirements, List<Step
      *
      * @throws NodeException if no node answers
      */
-    public static void endOutage(ProcessCluster cluster, FaultLog faults) throws IOException, InterruptedException {
+    private static void endOutage(ProcessCluster cluster, FaultLog faults) throws IOException, InterruptedException {
         if (!tryEndOutage(cluster, faults, LinkedServer.RECOVERY_LIMIT)) {
             throw new NodeException("no node has answered the clients behind the links for "
                     + LinkedServer.RECOVERY_LIMIT.toSeconds() + " s");

@@ -17,7 +17,6 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
-import io.stanchion.chaos.nemesis.LinkFault;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.workload.ClientPlan;
@@ -68,6 +67,9 @@ final class Round {
             try {
                 injectUnderLoad(cluster, history);
                 comeToRest(cluster);
+                if (cluster.isLinked()) {
+                    weighHeaps(cluster, history);
+                }
             } catch (ClusterException e) {
                 findings.add(RoundFailure.finding(e));
             } finally {
@@ -105,7 +107,7 @@ final class Round {
         startClients(cluster, random);
         pass(BETWEEN_FAULTS);
         sample(cluster, history);
-        weighHeaps(cluster, history);
+        weighHeapsUnderLoad(cluster, history);
         long end = System.nanoTime() + settings.plan().time().toNanos();
         do {
             sample(cluster, history);
@@ -116,7 +118,7 @@ final class Round {
             pass(BETWEEN_FAULTS);
         } while (System.nanoTime() - end < 0);
         sample(cluster, history);
-        weighHeaps(cluster, history);
+        weighHeapsUnderLoad(cluster, history);
     }
 
     private void startClients(ProcessCluster cluster, Random random) throws IOException, InterruptedException {
@@ -254,21 +256,19 @@ final class Round {
                 .forEach(node -> history.append(NodeSample.take(history.event(Phase.INFO, Action.SAMPLE, 0), node)));
     }
 
-    /** The full collection pauses each node. For clients behind a link that is an outage, if it lasts long enough. */
-    private static void weighHeaps(ProcessCluster cluster, HistoryWriter history)
-            throws IOException, InterruptedException {
-        if (cluster.isLinked()) {
-            note(history, FaultLog.OUTAGE + "full garbage collections");
+    /** The full collections can make another node serve the links, which loses requests. So linked nodes are weighed only at rest. */
+    private static void weighHeapsUnderLoad(ProcessCluster cluster, HistoryWriter history) {
+        if (!cluster.isLinked()) {
+            weighHeaps(cluster, history);
         }
+    }
+
+    private static void weighHeaps(ProcessCluster cluster, HistoryWriter history) {
         for (NodeProcess node : cluster.nodes()) {
             NodeSample.heapBytes(node)
                     .ifPresent(bytes -> history.append(history.event(Phase.INFO, Action.HEAP, 0)
                             .on("", node.id())
                             .stored(Event.NONE, bytes, false)));
-        }
-        if (cluster.isLinked()) {
-            var unused = cluster.awaitServingNode();
-            LinkFault.endOutage(cluster, what -> note(history, what));
         }
     }
 

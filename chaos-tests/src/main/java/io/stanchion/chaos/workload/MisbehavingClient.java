@@ -201,10 +201,11 @@ final class MisbehavingClient {
      * @param failed for the history, if there is none
      */
     private ByteString ask(RawConnection connection, Event failed, String subject, byte[] request) throws IOException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(readMillis);
         try {
             connection.out().write(RawConnection.frame(subject, inbox("reply", incarnation), request));
             while (true) {
-                RawMessage message = connection.next();
+                RawMessage message = connection.next(() -> System.nanoTime() - deadline > 0);
                 if (message.sid() == SESSION_SID) {
                     return message.payload();
                 }

@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /**
  * A minimal streaming client: a blocking socket, no threads, no buffers but its own. It shows what the server can do
@@ -98,7 +100,15 @@ public final class RawConnection implements AutoCloseable {
 
     /** The next message, whatever it is. Waits as long as the socket allows. */
     RawMessage next() throws IOException {
+        return next(() -> false);
+    }
+
+    /** @param isTooLate asked before each line, because the PINGs of the server prevent a timeout of the socket */
+    RawMessage next(BooleanSupplier isTooLate) throws IOException {
         while (true) {
+            if (isTooLate.getAsBoolean()) {
+                throw new SocketTimeoutException("no message in time");
+            }
             String line = readLine();
             if (line.startsWith("MSG ")) {
                 String[] words = line.split(" ", -1); // MSG subject sid [reply] size
