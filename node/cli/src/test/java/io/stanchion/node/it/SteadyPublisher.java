@@ -93,16 +93,6 @@ final class SteadyPublisher implements AutoCloseable {
         await().until(() -> next.get() >= first + PROGRESS);
     }
 
-    @Override
-    public String toString() {
-        return "published=%d acknowledged=%d refused=%d longestPause=%d ms"
-                .formatted(
-                        next.get(),
-                        acknowledged.size(),
-                        refused.size(),
-                        longestPause().toMillis());
-    }
-
     /** The longest time without an ack. */
     Duration longestPause() {
         return Duration.ofNanos(pauseNanosMax.get());

@@ -28,15 +28,13 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Streaming clients at a real NATS server, while the node that serves them or their link fails. The tests share the cluster. */
 @Soak
 @ParameterizedClass
 @MethodSource("io.stanchion.node.it.LinkedCluster#all")
 class StreamingLinkFaultsIT {
-    private static final Logger log = LoggerFactory.getLogger(StreamingLinkFaultsIT.class);
+
     private static final String END = "end";
     private static final Duration RECOVERY = Duration.ofSeconds(3);
     private static final int KILLS_MAX = 3;
@@ -169,6 +167,8 @@ class StreamingLinkFaultsIT {
                     near.open(newName(), linked.cluster().awaitLeader());
             Received received = new Received();
             linked.open(name).subscribe(name, received, options().manualAcks().build());
+            publisher.publish(name, new byte[0]);
+            received.awaitCount(1);
 
             links.ofRequestsTo(indexOf(serving)).cut();
 
@@ -226,7 +226,6 @@ class StreamingLinkFaultsIT {
             fault.inject(publisher);
             publisher.awaitProgress();
         }
-        log.info("{} {}: {}", kind, version, publisher);
 
         Set<Integer> acknowledged = publisher.acknowledged();
         List<String> stored = readAll(name);
