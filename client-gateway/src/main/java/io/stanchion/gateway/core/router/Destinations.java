@@ -2,10 +2,11 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.gateway.core.forwarding.LinkInterests;
 import io.stanchion.proto.Recipient;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the subscriber of an inbox, for {@link Router#destination}. Clients of this cluster come before subscribers behind links. */
@@ -41,7 +42,7 @@ final class Destinations {
                 }
             }
         }
-        return peer == null ? firstLinked(patterns, each -> each.queueGroup() == null, recipient) : peer;
+        return peer == null ? firstLinked(patterns, LinkInterests::plain, recipient) : peer;
     }
 
     /** The name of a queue group, which stays the same object while the group has members; or else a {@link LinkInterest}. */
@@ -59,14 +60,16 @@ final class Destinations {
                 }
             }
         }
-        return firstLinked(patterns, each -> each.queueGroup() != null, recipient);
+        return firstLinked(patterns, LinkInterests::groupMembers, recipient);
     }
 
     private static @Nullable LinkInterest firstLinked(
-            List<Interests> patterns, Predicate<LinkInterest> isWanted, @Nullable Recipient recipient) {
+            List<Interests> patterns,
+            Function<LinkInterests, List<LinkInterest>> candidates,
+            @Nullable Recipient recipient) {
         for (Interests interests : patterns) {
-            for (LinkInterest each : interests.links().all()) {
-                if (isWanted.test(each) && each.receivesFor(recipient)) {
+            for (LinkInterest each : candidates.apply(interests.links())) {
+                if (each.receivesFor(recipient)) {
                     return each;
                 }
             }

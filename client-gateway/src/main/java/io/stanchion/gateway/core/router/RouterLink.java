@@ -13,7 +13,9 @@ import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.core.forwarding.ServiceMode;
+import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.proto.Login;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +36,7 @@ public final class RouterLink implements AutoCloseable {
     private final Outgoing outgoing;
 
     /** What the other server has announced. Guarded by this, like the next two fields. */
-    private final Map<Key, Integer> weights = new LinkedHashMap<>();
+    private final Map<Key, Integer> weights = new ShrinkingMap<>();
 
     private long interestBytes;
     private @Nullable LinkView view;
@@ -111,8 +113,8 @@ public final class RouterLink implements AutoCloseable {
 
     /** Whether the other server has announced plain interest in exactly this pattern. Takes no lock. */
     public boolean hasAnnounced(Subject pattern) {
-        for (LinkInterest each : table.trie().at(pattern).links().all()) {
-            if (each.next().equals(outgoing) && each.queueGroup() == null) {
+        for (LinkInterest each : table.trie().at(pattern).links().plain()) {
+            if (each.next().equals(outgoing)) {
                 return true;
             }
         }

@@ -6,6 +6,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
+import io.stanchion.gateway.security.jwt.AccountSource;
 import io.stanchion.gateway.security.jwt.Issuer;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
@@ -31,9 +32,15 @@ final class JwtAccount {
 
     /** For our node. */
     Authenticator authenticator() throws JwtException {
+        return authenticator(AccountSource.NONE);
+    }
+
+    Authenticator authenticator(AccountSource resolver) throws JwtException {
         TrustedOperators trusted =
                 TrustedOperators.of(List.of(OperatorJwt.decode(operator.asOperator(""))), "", Set.of());
-        return Authenticator.withJwtVerifier(new JwtAuthenticator(trusted, cache, Clock.systemUTC()), TIMEOUT_MILLIS);
+        JwtAuthenticator verifier = new JwtAuthenticator(trusted, cache, Clock.systemUTC());
+        verifier.fetchFrom(resolver);
+        return Authenticator.withJwtVerifier(verifier, TIMEOUT_MILLIS);
     }
 
     /** Issues the account's JWT, tells our node of it, and returns the configuration for a real server. */
