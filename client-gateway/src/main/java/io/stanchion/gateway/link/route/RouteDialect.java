@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * RS+ ..., PING   <--->    RS+ ..., PING
  * </pre>
  *
- * <p>The acceptor sends its INFO at once, because a newer dialler waits for it. The route is registered at the peer's INFO, not at its
+ * <p>A port with a password sends its INFO only after the login. When a route ends, nats-server 2.10 and later dials back without a login,
+ * and counts that connection as a route from our INFO on. It would refuse our own attempts as duplicates, and dial again after each refusal.
+ *
+ * <p>The acceptor does not wait for the dialler's INFO, because a newer dialler waits for ours. The route is registered at the peer's INFO, not at its
  * CONNECT: such a dialler also opens a connection for its system account, and gives that one up without an INFO. Nothing confirms a login,
  * so other servers hear of the route only after the PONG.
  */
@@ -65,11 +68,20 @@ final class RouteDialect implements Dialect {
 
     @Override
     public void onOpen() {
-        sent = routes.greeting();
+        Greeting greeting = routes.greeting();
         if (link.isDialled()) {
-            link.sendConnect(sent.connect(Objects.requireNonNull(link.url())));
+            link.sendConnect(greeting.connect(Objects.requireNonNull(link.url())));
         }
-        link.sendInfo(sent.info());
+        if (link.isDialled() || !greeting.settings().authenticator().isRequired()) {
+            sendFirstInfo(greeting);
+        }
+    }
+
+    private void sendFirstInfo(Greeting greeting) {
+        if (sent == null) {
+            sent = greeting;
+            link.sendInfo(greeting.info());
+        }
     }
 
     @Override
@@ -82,7 +94,11 @@ final class RouteDialect implements Dialect {
             return;
         }
         login = connect.credentials();
-        authenticate(() -> isOwnCluster(connect));
+        Greeting greeting = routes.greeting();
+        authenticate(() -> {
+            sendFirstInfo(greeting);
+            isOwnCluster(connect);
+        });
     }
 
     private void authenticate(Runnable then) {

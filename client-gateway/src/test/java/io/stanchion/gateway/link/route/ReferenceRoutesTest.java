@@ -26,6 +26,7 @@ import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -313,6 +314,26 @@ class ReferenceRoutesTest {
 
         node.reload(settings.with(own -> own.tls = tls));
 
+        Traffic.assertOneCopyForEachSubscription(here("A"), there("A"));
+    }
+
+    /** The server dials back without a login at once. */
+    @Soak
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldRestoreADialledRouteWithAPasswordAfterItHasBroken(Version version) throws Exception {
+        real = startReal(
+                version, "real", cluster(routePort, "authorization { user: route, password: s3cret, timeout: 30 }"));
+        TcpProxy proxy = resources.add(TcpProxy.to(routePort));
+        node = resources.add(new RouteNode(
+                "a", settings().withLogin("route", "s3cret").dialling("route:s3cret@127.0.0.1:" + proxy.port())));
+        await().until(() -> node.confirmedRoutes() == 1);
+
+        proxy.cut();
+        await().until(() -> node.confirmedRoutes() == 0 && node.failedHandshakes() > 0);
+        proxy.heal();
+
+        await().until(() -> node.confirmedRoutes() == 1);
         Traffic.assertOneCopyForEachSubscription(here("A"), there("A"));
     }
 

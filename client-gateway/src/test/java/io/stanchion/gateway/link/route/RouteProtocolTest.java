@@ -132,11 +132,21 @@ class RouteProtocolTest {
     }
 
     @Test
+    void shouldSendNoInfoToAServerWithoutTheLogin() throws IOException {
+        node.reload(settings().withLogin("route", "s3cret"));
+        RawPeer peer = resources.add(RawPeer.connect(node.port()));
+
+        peer.say(CONNECT, info("S", ""));
+
+        assertThat(peer.readToEnd()).containsExactly("-ERR 'Authorization Violation'");
+    }
+
+    @Test
     void shouldCloseAnAcceptedRouteWhoseLoginAReloadHasChanged() throws IOException {
         node.reload(settings().withLogin("route", "old"));
-        RawPeer peer = connect("CONNECT {\"user\":\"route\",\"pass\":\"old\"}", info("R", ""));
+        RawPeer peer = resources.add(RawPeer.connect(node.port()));
+        peer.say("CONNECT {\"user\":\"route\",\"pass\":\"old\"}", info("R", ""));
         peer.roundTrip();
-        assertThat(connect(CONNECT, info("S", "")).readToEnd()).containsExactly("-ERR 'Authorization Violation'");
 
         node.reload(settings().withLogin("route", "new"));
 
