@@ -1,9 +1,12 @@
 package io.stanchion.gateway.stan;
 
+import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Requests;
+import io.stanchion.gateway.core.Requests.Outcome;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Timers;
@@ -34,11 +37,15 @@ import org.jspecify.annotations.Nullable;
  * between, so no message can overtake it, whichever node delivers.
  */
 final class SubscribeRequests implements Subscriber {
+    /** How long a first delivery waits for a client behind a link to answer a heartbeat. */
+    private static final long HEARTBEAT_MILLIS = 2_000;
+
     private final StanSubjects subjects;
     private final ChannelOwner owner;
     private final MessageBus bus;
     private final ReplicatedLog raftLog;
     private final RequestLog requests;
+    private final Requests heartbeats;
     private final AckSink acks;
     private final SessionView sessions;
     private final Timers timers;
@@ -63,6 +70,7 @@ final class SubscribeRequests implements Subscriber {
         this.bus = ports.bus();
         this.raftLog = ports.log();
         this.requests = requests;
+        this.heartbeats = ports.requests();
         this.acks = ports.acks();
         this.sessions = ports.sessions();
         this.timers = ports.timers();
@@ -205,9 +213,30 @@ final class SubscribeRequests implements Subscriber {
         LinkSender link = caller.link();
         if (link == null) {
             startDelivery(request, reply.getSubscribe(), ackInbox, isSent);
-        } else { // the leader may deliver through a link of its own
-            link.afterRoundTrip(() -> startDelivery(request, reply.getSubscribe(), ackInbox, isSent));
+        } else {
+            afterResponseIsRead(
+                    request.getClientId(), link, () -> startDelivery(request, reply.getSubscribe(), ackInbox, isSent));
         }
+    }
+
+    /**
+     * The leader may deliver through a link to another server, so a delivery could overtake the response. The libraries for Node.js and
+     * Python then fail to acknowledge. A heartbeat follows the response on its whole path, so its reply proves that the response has
+     * arrived. Without a reply, a round trip on the link covers at least the first server.
+     */
+    private void afterResponseIsRead(String clientId, LinkSender link, Runnable task) {
+        Subject inbox = Subject.of(sessions.heartbeatInboxOf(clientId));
+        if (!StanSubjects.isInbox(inbox)) {
+            link.afterRoundTrip(task); // this replica is behind
+            return;
+        }
+        heartbeats.request(inbox, link.login(), Unpooled.EMPTY_BUFFER, HEARTBEAT_MILLIS, (outcome, answer) -> {
+            if (outcome == Outcome.REPLIED) {
+                task.run();
+            } else {
+                link.afterRoundTrip(task);
+            }
+        });
     }
 
     private void startDelivery(SubscriptionRequest request, SubscribeReply reply, String ackInbox, boolean isAnswered) {

@@ -201,11 +201,50 @@ class LinkRequestsTest {
     }
 
     @Test
-    void shouldStartADeliveryOnlyAfterTheOtherServerHasReadTheResponse() {
+    void shouldStartADeliveryOnlyAfterTheClientHasAnsweredAHeartbeatBehindTheResponse() {
+        List<String> replySubjects = listenToHeartbeats();
+        subscribeThroughHub();
+        assertThat(hub.roundTrips).isEmpty();
+        assertThat(stan.log.commands).hasSize(1);
+
+        stan.tell(replySubjects.get(0), new byte[0], hub);
+
+        assertThat(stan.log.last().hasStartDelivery()).isTrue();
+    }
+
+    @Test
+    void shouldStartADeliveryToAClientThatAnswersNoHeartbeat() {
+        listenToHeartbeats();
+        subscribeThroughHub();
+
+        stan.runTimers();
+        hub.roundTrips.forEach(Runnable::run);
+
+        assertThat(stan.log.last().hasStartDelivery()).isTrue();
+    }
+
+    /** Returns the reply subjects of the heartbeats that arrive after the response. */
+    private List<String> listenToHeartbeats() {
+        List<String> replySubjects = new ArrayList<>();
+        stan.heartbeatInboxes.put("me", CONNECT.getHeartbeatInbox());
+        stan.router.subscribe(
+                Subject.of(CONNECT.getHeartbeatInbox()),
+                null,
+                Scope.CLUSTER,
+                heartbeat -> !stan.answers.isEmpty() && replySubjects.add(String.valueOf(heartbeat.reply())));
+        return replySubjects;
+    }
+
+    private void subscribeThroughHub() {
         stan.ask(SUB, SUBSCRIBE, hub);
         stan.log.answer(ReplyProto.newBuilder()
                 .setSubscribe(SubscribeReply.newBuilder().setSubscription(1))
                 .build());
+    }
+
+    @Test
+    void shouldStartADeliveryAfterARoundTripOnTheLinkIfTheSessionIsNotKnownHereYet() {
+        subscribeThroughHub();
         assertThat(stan.answers).hasSize(1);
         assertThat(stan.log.commands).hasSize(1);
         assertThat(stan.log.answered).isEmpty();
