@@ -21,7 +21,11 @@ public enum ExternalProgram {
     NATS_SERVER("nats-server"),
     NATS_STREAMING_SERVER("nats-streaming-server"),
     POSTGRES("postgres"),
-    PROMTOOL("promtool");
+    PROMTOOL("promtool"),
+    /** The programs in {@code .ci/clients}, which only {@code .ci/install -Psoak} installs. */
+    STAN_CLIENT_GO("stan-client-go"),
+    STAN_CLIENT_NODE("stan-client-node"),
+    STAN_CLIENT_PYTHON("stan-client-python");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> names;
