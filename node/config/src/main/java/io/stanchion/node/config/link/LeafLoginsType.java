@@ -29,7 +29,7 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
         String account = text(block, "account");
         Duration timeout = seconds(block, "timeout", ServerLogin.NONE.timeout());
         List<User> users = new ArrayList<>();
-        for (ConfigValue element : elements(block.take("users"), faults)) {
+        for (ConfigValue element : blocks(block.take("users"), faults)) {
             BlockReader inner = new BlockReader(element, faults);
             User user = user(inner, text(inner, "account"));
             if (user == null) {
@@ -55,6 +55,9 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
         Password password = UsersReader.password(block, "password pass");
         String key = text(block, "nkey");
         refuse(block, "proxy_required", "remove it");
+        for (String unsupported : List.of("token", "permissions")) {
+            refuse(block, unsupported, "remove this block authorization, so that leaf nodes log in like clients");
+        }
         block.finish();
         Nkey nkey = key.isEmpty() ? null : Nkey.parse(key);
         if (!key.isEmpty() && nkey == null) {

@@ -38,7 +38,7 @@ public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
 
     /** @param remotes a valid value of this type */
     public static void warnOfIgnoredKeys(ConfigValue remotes, ConfigErrors errors) {
-        for (ConfigValue element : elements(remotes, new ArrayList<>())) {
+        for (ConfigValue element : blocks(remotes, new ArrayList<>())) {
             BlockReader block = new BlockReader(element, new ArrayList<>());
             IGNORED.forEach((names, reason) -> {
                 ConfigValue value = block.take(names);
@@ -53,7 +53,7 @@ public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
 
     @Override
     List<RemoteEntry> read(ConfigValue value, List<Fault> faults) {
-        return elements(value, faults).stream()
+        return blocks(value, faults).stream()
                 .map(element -> remote(new BlockReader(element, faults), faults))
                 .toList();
     }
@@ -76,7 +76,10 @@ public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
         refuse(block, "isolate_leafnode_interest isolate", "remove it");
         refuse(block, "request_isolation", "remove it, or set isolate at the hub");
         refuse(block, "proxy", "remove it, and dial the hub directly");
-        IGNORED.keySet().forEach(block::take);
+        for (String key : List.of("user username", "password pass", "token")) {
+            refuse(block, key, "put the login into the URL, like \"nats://user:password@host\"");
+        }
+        IGNORED.keySet().forEach(block::takeUnlisted);
         block.finish();
         if (!remote.seed().isEmpty()) {
             NkeyPair key = NkeyPair.parse(remote.seed().value());

@@ -112,6 +112,13 @@ public final class LeafSettings {
     static void check(SettingValues values, ConfigErrors errors) {
         values.check(() -> checkRemotes(values, errors));
         if (!PORT.isOpen(values)) {
+            Stream.of(PORT.host, ADVERTISE, TLS, AUTHORIZATION, MIN_VERSION)
+                    .filter(values::isSet)
+                    .forEach(setting -> errors.warn(
+                            values.locationOf(setting),
+                            "leafnodes." + setting.name() + ": no effect here: it is for leaf nodes that connect to"
+                                    + " this node; add port: " + LeafConfig.PORT
+                                    + ". A remote has settings of its own"));
             return;
         }
         if (!MIN_VERSIONS.matcher(values.get(MIN_VERSION)).matches()) {

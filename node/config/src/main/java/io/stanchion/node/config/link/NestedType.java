@@ -2,6 +2,7 @@ package io.stanchion.node.config.link;
 
 import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.FeaturePredicate;
@@ -48,10 +49,14 @@ abstract class NestedType<T> implements ValueType<T> {
         return expected;
     }
 
-    /** The elements of a list; none if the value is null. */
-    static List<ConfigValue> elements(@Nullable ConfigValue value, List<Fault> faults) {
+    /** The blocks in a list; none if the value is null. Reports the other elements. */
+    static List<ConfigValue> blocks(@Nullable ConfigValue value, List<Fault> faults) {
         if (value instanceof Listing list) {
-            return list.elements();
+            list.elements().stream()
+                    .filter(element -> !(element instanceof Block))
+                    .forEach(other -> faults.add(
+                            new Fault(other.location(), "each entry must be a block in { }, not " + other.describe())));
+            return list.elements().stream().filter(Block.class::isInstance).toList();
         } else if (value != null) {
             faults.add(new Fault(value.location(), "must be a list in [ ], not " + value.describe()));
         }
@@ -72,7 +77,7 @@ abstract class NestedType<T> implements ValueType<T> {
 
     /** Reports a key of nats-server that asks for a feature that this server lacks. */
     static void refuse(BlockReader block, String names, String remedy) {
-        ConfigValue value = block.take(names);
+        ConfigValue value = block.takeUnlisted(names);
         if (value != null && !FeaturePredicate.isOff(value)) {
             block.fault(value, names.split(" ", -1)[0] + ": is not supported; " + remedy);
         }

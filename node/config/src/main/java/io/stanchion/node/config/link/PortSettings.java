@@ -1,11 +1,13 @@
 package io.stanchion.node.config.link;
 
 import io.stanchion.gateway.link.LinkTimeouts;
+import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
 import io.stanchion.node.config.settings.Settings;
+import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
@@ -67,6 +69,16 @@ final class PortSettings {
 
     boolean isOpen(SettingValues values) {
         return values.get(port) != 0;
+    }
+
+    /** For URLs that no block {@code tls} applies to. Gateways and routes would send their login there in plain text. */
+    void refuseTlsUrls(List<LinkUrl> urls, Setting<?> setting, SettingValues values, ConfigErrors errors) {
+        urls.stream()
+                .filter(LinkUrl::isTls)
+                .forEach(url -> errors.add(
+                        values.locationOf(setting),
+                        section.pathOf(setting.name()),
+                        url + " asks for TLS, which needs a certificate here; add the block " + section.pathOf("tls")));
     }
 
     /** @param inheritedPingMillisMax limits the server's ping interval, which applies if the block has none */

@@ -21,7 +21,7 @@ final class RemoteClustersType extends NestedType<List<RemoteClusterConfig>> {
     @Override
     List<RemoteClusterConfig> read(ConfigValue value, List<Fault> faults) {
         List<RemoteClusterConfig> clusters = new ArrayList<>();
-        for (ConfigValue element : elements(value, faults)) {
+        for (ConfigValue element : blocks(value, faults)) {
             BlockReader block = new BlockReader(element, faults);
             String name = text(block, "name");
             if (name.isEmpty()) {

@@ -159,6 +159,9 @@ public final class RouteSettings {
                     "cluster.port",
                     "is missing, and other servers connect back to it; add port: " + RouteConfig.DEFAULT_PORT);
         }
+        if (!values.get(TLS).isOn()) {
+            PORT.refuseTlsUrls(values.get(ROUTES), ROUTES, values, errors);
+        }
         if (FaultToleranceSettings.hasStandbys(values)) {
             errors.add(
                     location,

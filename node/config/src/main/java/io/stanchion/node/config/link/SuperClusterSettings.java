@@ -72,5 +72,10 @@ final class SuperClusterSettings {
                     "gateway.port",
                     "is missing, and other clusters connect back to it; add port: " + SuperClusterConfig.DEFAULT_PORT);
         }
+        if (!values.get(TLS).isOn()) {
+            values.get(REMOTES).stream()
+                    .filter(remote -> remote.tls() == null)
+                    .forEach(remote -> PORT.refuseTlsUrls(remote.urls(), REMOTES, values, errors));
+        }
     }
 }

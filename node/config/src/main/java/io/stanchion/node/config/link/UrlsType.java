@@ -30,11 +30,16 @@ record UrlsType(int defaultPort) implements ValueType<List<LinkUrl>> {
         List<LinkUrl> urls = new ArrayList<>();
         for (String url : text.contains("@") ? BEFORE_SCHEME.split(text, -1) : text.split(",", -1)) {
             if (!url.isBlank()) {
-                urls.add(LinkUrl.parse(url.strip(), defaultPort)
-                        .orElseThrow(() -> new InvalidValueException("must be " + expected())));
+                urls.add(LinkUrl.parse(url.strip(), defaultPort).orElseThrow(() -> invalidUrl(url.strip())));
             }
         }
         return List.copyOf(urls);
+    }
+
+    private InvalidValueException invalidUrl(String url) {
+        boolean isWebSocket = url.startsWith("ws://") || url.startsWith("wss://");
+        return new InvalidValueException(
+                (isWebSocket ? "links over WebSockets are not supported; use " : "must be ") + expected());
     }
 
     @Override
@@ -44,7 +49,7 @@ record UrlsType(int defaultPort) implements ValueType<List<LinkUrl>> {
 
     @Override
     public String expected() {
-        return "URLs like \"nats://user:password@host:" + defaultPort + "\"; links over WebSockets are not supported";
+        return "URLs like \"nats://user:password@host:" + defaultPort + '"';
     }
 
     @Override

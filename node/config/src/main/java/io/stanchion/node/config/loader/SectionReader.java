@@ -203,8 +203,12 @@ final class SectionReader {
                         setting.section() != section && setting.names().contains(key))
                 .findFirst();
         if (elsewhere.isPresent()) {
-            String path = elsewhere.get().section().path();
-            return path.isEmpty() ? "it belongs outside of all blocks" : "it belongs in the block " + path;
+            return switch (elsewhere.get().section()) {
+                case TOP -> "it belongs outside of all blocks";
+                case ROUTES -> "it belongs in the block cluster outside of streaming";
+                default ->
+                    "it belongs in the block " + elsewhere.get().section().path();
+            };
         }
         return Suggestions.nearest(key, namesIn(section))
                 .map(name -> {

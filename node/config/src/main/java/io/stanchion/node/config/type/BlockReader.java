@@ -43,9 +43,14 @@ public final class BlockReader {
      * @param names separated by spaces
      */
     public @Nullable ConfigValue take(String names) {
+        known.addAll(List.of(names.split(" ", -1)));
+        return takeUnlisted(names);
+    }
+
+    /** The same for unsupported keys, which {@link #finish} does not suggest. */
+    public @Nullable ConfigValue takeUnlisted(String names) {
         ConfigValue found = null;
         for (String name : names.split(" ", -1)) {
-            known.add(name);
             Entry entry = left.remove(name);
             if (entry != null && found == null) {
                 found = entry.value();

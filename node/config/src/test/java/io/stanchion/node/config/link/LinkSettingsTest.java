@@ -237,6 +237,9 @@ class LinkSettingsTest {
             leaf { remotes: [{ url: x, account: NONE }] }                     | there is no account NONE
             leaf { remotes: [{ account: "$G" }] }                             | url: is missing
             leaf { remotes: [{ url: "wss://x" }] }                            | links over WebSockets are not supported
+            leaf { remotes: ["nats://x"] }                                    | each entry must be a block in { }
+            leaf { remotes: [{ url: x, token: t }] }                          | put the login into the URL
+            leaf { port: 1, authorization { token: t } }                      | so that leaf nodes log in like clients
             leaf { remotes: [{ url: x, hub: true }] }                         | hub: is not supported
             leaf { remotes: [{ url: x, proxy { url: p } }] }                  | proxy: is not supported
             leaf { remotes: [{ url: x, nkey: SUBAD }] }                       | is not the seed of a user
@@ -249,6 +252,8 @@ class LinkSettingsTest {
             leaf { port: 1 }, tls { cert_file: c, key_file: k, verify: true } | anybody could connect at this port
             gateway { name: g, port: 1, authorization { token: t } }          | token: is not supported
             gateway { name: g, port: 1, authorization { user: u, password: "" } } | is empty
+            gateway { name: g, port: 1, gateways: [{ name: h, url: "tls://x" }] } | add the block gateway.tls
+            cluster { nats_routes: true, port: 1, routes: ["tls://x"] }       | add the block cluster.tls
             gateway { name: g, port: 1, gateways: [{ url: x }] }              | name: is missing
             gateway { name: g, port: 1, tls { cert_file: c, key_file: k, insecure: true } } | insecure: is not supported
             """)
@@ -287,6 +292,7 @@ class LinkSettingsTest {
     @ValueSource(
             strings = {
                 "leaf { port: 1, compression: s2_auto }",
+                "leaf { authorization { user: u, password: p }, remotes: [{ url: x }] }",
                 "leaf { remotes: [{ url: x, compression: on }] }",
                 "leaf { remotes: [{ url: x, jetstream_cluster_migrate: true }] }",
                 "gateway { name: g, port: 1, write_timeout: retry }",
