@@ -11,7 +11,7 @@
 {{- if or (include "stan.linkPorts" .) .Values.leafnodes.remotes }}true{{ end -}}
 {{- end -}}
 
-{{/* The name that other servers know this cluster by; empty for a random one. */}}
+{{/* The name that other servers know this cluster by; empty for a generated one. */}}
 {{- define "stan.natsClusterName" -}}
 {{- if .Values.routes.enabled }}{{ .Values.routes.name }}{{ else if .Values.gateway.enabled }}{{ .Values.gateway.name }}{{ end -}}
 {{- end -}}
@@ -204,7 +204,7 @@ cluster {
 {{- fail (printf "%s.loadBalancer needs a load balancer; set loadBalancer.enabled" $name) -}}
 {{- else if and $isTrusted (not $link.name) -}}
 {{- fail (printf "%s.name is missing; set it to the name of this NATS cluster" $name) -}}
-{{- else if and $isTrusted (or $.Values.auth.enabled $.Values.nats.tls.ca $link.loadBalancer) (not (or $link.authorization $link.tls.ca)) -}}
+{{- else if and $isTrusted (or $.Values.auth.enabled $.Values.nats.tls.ca (and $.Values.leafnodes.enabled $.Values.leafnodes.tls.ca) $link.loadBalancer) (not (or $link.authorization $link.tls.ca)) -}}
 {{- fail (printf "the port of %s gives access to all accounts; set %s.authorization, or %s.tls with ca" $name $name $name) -}}
 {{- end -}}
 {{- end -}}

@@ -289,6 +289,7 @@ class HelmChartIT {
             nats.limits.maxPayload=2000000,stan.heap=512m       | set stan.heap to at least 1024m
             leafnodes.enabled=true,stan.nats.url=nats           | no NATS server to link
             gateway.enabled=true                                | gateway.name is missing
+            gateway.enabled=true,gateway.name=a,leafnodes.enabled=true,leafnodes.tls.ca=ca,leafnodes.tls.secret.name=tls | set gateway.authorization
             routes.enabled=true,routes.name=a,nats.tls.ca=ca,nats.tls.secret.name=tls | set routes.authorization
             nats.config=http_base_path: /a                      | remove it from nats.config
             """)

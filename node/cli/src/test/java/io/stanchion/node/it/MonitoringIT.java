@@ -143,6 +143,10 @@ class MonitoringIT extends ClusterTestBase {
                 leader.metrics().stream().anyMatch(line -> line.startsWith("stanchion_consumer_lag_seconds{")));
         // A metric without series is not exposed, and this cluster has no certificates, no links and no SQL database.
         Stream<String> optional = Stream.of(
+                "stanchion_link_connections",
+                "stanchion_link_in_messages_total",
+                "stanchion_link_out_messages_total",
+                "stanchion_link_pending_bytes",
                 "stanchion_link_remote_connected",
                 "stanchion_link_rivals",
                 "stanchion_sql_up",
