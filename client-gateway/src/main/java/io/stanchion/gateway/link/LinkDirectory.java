@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,15 @@ public final class LinkDirectory {
     /** The established links, oldest first. */
     public List<LinkStatus> statuses(LinkProtocol protocol) {
         return established(protocol).stream().map(LinkDirectory::statusOf).toList();
+    }
+
+    /** Closes an established link for an operator. Returns its last status; empty if there is no such link. */
+    public Optional<LinkStatus> disconnect(LinkProtocol protocol, long id) {
+        Optional<Link> found =
+                established(protocol).stream().filter(link -> link.id() == id).findAny();
+        Optional<LinkStatus> status = found.map(LinkDirectory::statusOf);
+        found.ifPresent(link -> link.close(CloseReason.KICKED));
+        return status;
     }
 
     public synchronized LinkTotals totals(LinkProtocol protocol) {

@@ -4,15 +4,18 @@ import io.stanchion.gateway.link.leaf.LeafConfig;
 import io.stanchion.gateway.link.leaf.LeafRemote;
 import io.stanchion.gateway.link.leaf.RemoteCredentials;
 import io.stanchion.gateway.link.route.RouteConfig;
+import io.stanchion.gateway.link.status.LinkCertificates;
+import io.stanchion.gateway.link.status.LinkCertificates.OfPort;
+import io.stanchion.gateway.link.status.LinkCertificates.OfRemote;
 import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.security.tls.ClientTlsFiles;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,41 +33,14 @@ public record LinksConfig(
 
     /** Whether the node accepts or dials any link. */
     public boolean isOn() {
-        return hasPort() || !leaf.remotes().isEmpty();
-    }
-
-    public boolean hasPort() {
-        return leaf.listener().isOn() || superCluster != null || routes != null;
-    }
-
-    /** The TLS settings of the ports that have TLS, by the path of their block. */
-    public Map<String, TlsSettings> tlsOfPorts() {
-        Map<String, TlsSettings> ports = new TreeMap<>();
-        ports.put("leafnodes.tls", leaf.listener().tls());
-        ports.put("gateway.tls", superCluster == null ? TlsSettings.OFF : superCluster.tls());
-        ports.put("cluster.tls", routes == null ? TlsSettings.OFF : routes.tls());
-        ports.values().removeIf(tls -> !tls.isOn());
-        return ports;
-    }
-
-    /** The TLS files of the remote hubs and clusters that have some of their own. */
-    public List<ClientTlsFiles> tlsOfRemotes() {
-        List<RemoteClusterConfig> clusters = superCluster == null ? List.of() : superCluster.remotes();
-        return Stream.concat(
-                        leaf.remotes().stream()
-                                .flatMap(remote -> Stream.ofNullable(remote.tls()))
-                                .map(LeafRemote.Tls::files),
-                        clusters.stream()
-                                .flatMap(remote -> Stream.ofNullable(remote.tls()))
-                                .map(RemoteClusterConfig.Tls::files))
-                .toList();
+        return leaf.listener().isOn() || !leaf.remotes().isEmpty() || superCluster != null || routes != null;
     }
 
     /** The names of all PEM files. */
     public List<String> tlsFiles() {
         return Stream.concat(
-                        tlsOfPorts().values().stream().map(TlsSettings::files),
-                        tlsOfRemotes().stream().map(ClientTlsFiles::files))
+                        tlsOfPorts().stream().map(port -> port.settings.files()),
+                        tlsOfRemotes().stream().map(remote -> remote.files.files()))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -74,15 +50,50 @@ public record LinksConfig(
      *
      * @throws IOException with the setting that names an unusable file
      */
-    public void checkFiles() throws IOException {
-        for (Map.Entry<String, TlsSettings> port : tlsOfPorts().entrySet()) {
-            ServerTls.load(port.getValue(), port.getKey());
+    public LinkCertificates readFiles() throws IOException {
+        List<OfPort> ports = new ArrayList<>();
+        for (PortTls port : tlsOfPorts()) {
+            ports.add(new OfPort(port.protocol, port.block, ServerTls.load(port.settings, port.block)));
         }
-        for (ClientTlsFiles remote : tlsOfRemotes()) {
-            remote.newContext();
+        List<OfRemote> remotes = new ArrayList<>();
+        for (RemoteTls remote : tlsOfRemotes()) {
+            remote.files.newContext();
+            String file = remote.files.certificate().file();
+            remote.files.readExpiry().ifPresent(expiry -> remotes.add(new OfRemote(remote.protocol, file, expiry)));
         }
         for (LeafRemote remote : leaf.remotes()) {
             RemoteCredentials.read(remote);
         }
+        return new LinkCertificates(List.copyOf(ports), List.copyOf(remotes));
     }
+
+    private List<PortTls> tlsOfPorts() {
+        TlsSettings ofSuperCluster = superCluster == null ? TlsSettings.OFF : superCluster.tls();
+        return Stream.of(
+                        new PortTls(
+                                LinkProtocol.LEAF,
+                                "leafnodes.tls",
+                                leaf.listener().tls()),
+                        new PortTls(LinkProtocol.SUPER_CLUSTER, "gateway.tls", ofSuperCluster),
+                        new PortTls(LinkProtocol.ROUTE, "cluster.tls", routes == null ? TlsSettings.OFF : routes.tls()))
+                .filter(port -> port.settings.isOn())
+                .toList();
+    }
+
+    /** Of the hubs and clusters that have TLS files of their own. */
+    private List<RemoteTls> tlsOfRemotes() {
+        List<RemoteClusterConfig> clusters = superCluster == null ? List.of() : superCluster.remotes();
+        return Stream.concat(
+                        leaf.remotes().stream()
+                                .flatMap(remote -> Stream.ofNullable(remote.tls()))
+                                .map(tls -> new RemoteTls(LinkProtocol.LEAF, tls.files())),
+                        clusters.stream()
+                                .flatMap(remote -> Stream.ofNullable(remote.tls()))
+                                .map(tls -> new RemoteTls(LinkProtocol.SUPER_CLUSTER, tls.files())))
+                .toList();
+    }
+
+    private record PortTls(LinkProtocol protocol, String block, TlsSettings settings) {}
+
+    private record RemoteTls(LinkProtocol protocol, ClientTlsFiles files) {}
 }

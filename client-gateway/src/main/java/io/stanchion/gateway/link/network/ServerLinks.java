@@ -5,6 +5,7 @@ import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.leaf.LeafNodes;
 import io.stanchion.gateway.link.route.RouteConfig;
 import io.stanchion.gateway.link.route.Routes;
+import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.supercluster.SuperCluster;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
@@ -24,6 +25,7 @@ public final class ServerLinks implements AutoCloseable {
 
     private final @Nullable SuperCluster superCluster;
     private final @Nullable Routes routes;
+    private volatile LinkCertificates certificates;
 
     /**
      * Reads the certificates, and reserves the ports.
@@ -32,6 +34,7 @@ public final class ServerLinks implements AutoCloseable {
      */
     public ServerLinks(LinkContext context, LinksConfig config) throws IOException {
         this.context = context;
+        this.certificates = config.readFiles();
         SuperClusterConfig ofSuperCluster = config.superCluster();
         RouteConfig ofRoutes = config.routes();
         try {
@@ -74,7 +77,7 @@ public final class ServerLinks implements AutoCloseable {
      * @throws IOException if a file is unusable; then nothing changes
      */
     public void reconfigure(LinksConfig changed) throws IOException {
-        changed.checkFiles();
+        LinkCertificates read = changed.readFiles();
         leafNodes.reconfigure(changed.leaf());
         if (superCluster != null) {
             superCluster.reconfigure(Objects.requireNonNull(changed.superCluster()));
@@ -82,6 +85,12 @@ public final class ServerLinks implements AutoCloseable {
         if (routes != null) {
             routes.reconfigure(Objects.requireNonNull(changed.routes()));
         }
+        certificates = read;
+    }
+
+    /** Any thread. */
+    public LinkCertificates certificates() {
+        return certificates;
     }
 
     /** Tells other servers to prefer the other nodes. The links stay. */

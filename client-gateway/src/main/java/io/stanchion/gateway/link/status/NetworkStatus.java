@@ -19,6 +19,13 @@ public record NetworkStatus(
         return services.stream().filter(each -> each.protocol() == protocol).findFirst();
     }
 
+    /** The name of this cluster on routes and gateways. Absent if the node has neither, which only a restart changes. */
+    public Optional<String> clusterName() {
+        return service(LinkProtocol.ROUTE)
+                .or(() -> service(LinkProtocol.SUPER_CLUSTER))
+                .map(LinkServiceStatus::name);
+    }
+
     public List<LinkStatus> links(LinkProtocol protocol) {
         return links.stream().filter(link -> link.protocol() == protocol).toList();
     }

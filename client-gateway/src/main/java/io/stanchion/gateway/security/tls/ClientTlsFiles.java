@@ -6,7 +6,9 @@ import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -36,6 +38,17 @@ public record ClientTlsFiles(Named certificate, Named key, Named authority, bool
         } catch (GeneralSecurityException e) {
             throw new IOException(certificate.setting() + ": " + TlsErrors.of(e), e);
         }
+    }
+
+    /**
+     * Reads the earliest expiry of the certificate or of an issuer in its file. Empty without a certificate.
+     *
+     * @throws IOException with one line that names the setting
+     */
+    public Optional<Instant> readExpiry() throws IOException {
+        return certificate.file().isEmpty()
+                ? Optional.empty()
+                : Optional.of(ChainExpiry.of(CertifiedKey.read(certificate, key).chain(), List.of()));
     }
 
     /** The files that are set. */

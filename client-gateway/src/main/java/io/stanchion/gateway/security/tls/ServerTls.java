@@ -30,7 +30,9 @@ public final class ServerTls {
     private static final String TLS_1_3 = "TLSv1.3";
     private static final String TLS_1_2 = "TLSv1.2";
     private static final List<String> ECDSA_CURVES = List.of("secp256r1", "secp384r1", "secp521r1");
-    private static final Duration EXPIRY_NOTICE = Duration.ofDays(30);
+
+    /** How long before the expiry of a certificate the log warns. */
+    public static final Duration EXPIRY_NOTICE = Duration.ofDays(30);
 
     private final TlsSettings settings;
     private final SSLContext context;

@@ -65,7 +65,7 @@ final class ConfigReloader {
             Set<String> changed = changed(next);
             refuseRestartOfLinks(changed, next);
             refuseSwitchOfPartitioning(next);
-            next.links().checkFiles();
+            next.links().readFiles();
             Set<ReloadScope> reached = EnumSet.noneOf(ReloadScope.class);
             changed.forEach(key -> reached.add(scopeOf(key, next)));
             // First, because it fails if a certificate is unusable, and then nothing changes.
@@ -83,8 +83,8 @@ final class ConfigReloader {
                     || mayHaveNewCertificate) {
                 node.reconfigureClients(next);
             }
-            node.reconfigureLinks(
-                    next); // always, and after the clients: links use their users and inherit their timeouts
+            // Always, and after the clients: links use their users and inherit their timeouts.
+            node.reconfigureLinks(next);
             if (reached.contains(ReloadScope.FILES)) {
                 files.replace(next.files());
             }
@@ -140,6 +140,10 @@ final class ConfigReloader {
             if (Section.isOfLinks(key) && scopeOf(key, next) == ReloadScope.RESTART) {
                 throw new IOException(key + " has changed; restart this node to put that in force");
             }
+        }
+        if (next.links().isOn() && started.streaming().external().isOn()) {
+            throw new IOException("this node has started with an external NATS server, so it cannot have links;"
+                    + " restart this node to put leafnodes.remotes in force");
         }
     }
 

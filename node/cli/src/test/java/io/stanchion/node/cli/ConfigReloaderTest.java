@@ -41,6 +41,16 @@ class ConfigReloaderTest {
     }
 
     @Test
+    void shouldRefuseARemoteWhileAnExternalServerIsInForce() throws Exception {
+        NodeConfig first = config("", "}, nats_server_url: \"nats://x:4222\", store_limits {");
+        NodeConfig next = config("leaf { remotes: [{ url: hub }] }", "");
+        ConfigReloader configReloader = new ConfigReloader(first, () -> next, new EndpointFile());
+        configReloader.begin();
+
+        assertThat(configReloader.run(null, null)).startsWith("this node has started with an external NATS server");
+    }
+
+    @Test
     void shouldRefuseTheFirstRemoteOfAPartition() throws Exception {
         String partition = "}, partitioning: true, store_limits { channels { orders: {} }";
         NodeConfig next = config("leaf { remotes: [{ url: hub }] }", partition);

@@ -15,6 +15,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Soak;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -95,6 +96,32 @@ class NodeProcessIT {
         }
     }
 
+    @Test
+    @Soak
+    void shouldListThePortsForLinksInThePortsFile() throws Exception {
+        int port = LoopbackPorts.free(4);
+        Path file = Files.writeString(
+                directory.resolve("stanchion.conf"), """
+                listen: "127.0.0.1:%d"
+                ports_file_dir: "%s"
+                leafnodes { listen: "127.0.0.1:%d" }
+                gateway { name: near, listen: "127.0.0.1:%d" }
+                cluster { nats_routes: true, listen: "127.0.0.1:%d" }
+                streaming { store: memory }
+                """.formatted(port, directory, port + 1, port + 2, port + 3));
+        Path ports = directory.resolve(
+                Program.STANCHION.serverName() + "_" + ProcessHandle.current().pid() + ".ports");
+
+        try (Running running = new Running(load(file))) {
+            await().ignoreExceptions()
+                    .untilAsserted(() -> assertThat(Files.readString(ports))
+                            .contains(
+                                    "\"leafnodes\":[\"nats://127.0.0.1:" + (port + 1) + "\"]",
+                                    "\"gateway\":[\"nats://127.0.0.1:" + (port + 2) + "\"]",
+                                    "\"cluster\":[\"nats://127.0.0.1:" + (port + 3) + "\"]"));
+        }
+    }
+
     private static Connection connectAsBob(int port) throws IOException, InterruptedException {
         connect(port).close(); // another thread opens the port, possibly after the start has returned
         return Nats.connect(new Options.Builder()
@@ -127,6 +154,10 @@ class NodeProcessIT {
                   %s
                 }
                 """.formatted(port, directory.resolve("data"), streaming));
+        return load(file);
+    }
+
+    private static NodeConfig load(Path file) throws Exception {
         return ((ConfigLoader.Run) new ConfigLoader(Program.STANCHION).load("-c", file.toString())).config();
     }
 

@@ -9,6 +9,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.stanchion.gateway.security.tls.CertificateAuthority;
+import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer.Version;
@@ -16,11 +19,14 @@ import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -116,6 +122,57 @@ class LinkOperationsIT {
             socket.getOutputStream().write(text.getBytes(ISO_8859_1));
             return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
         }
+    }
+
+    @Test
+    void shouldDisconnectALeafNodeForAnOperator() throws Exception {
+        int port = LoopbackPorts.free(1);
+        String operator = "accounts { $SYS { users: [{ user: admin, password: pw }] } }\n";
+        try (LinkedCluster linked = LinkedCluster.start(
+                LinkKind.HUB,
+                Version.LATEST,
+                LinkKind.HUB.ofServer(0, List.of(port)),
+                index -> LinkKind.HUB.ofNode(port, 0) + operator,
+                1,
+                List.of())) {
+            TestNode node = linked.cluster().nodes().get(0);
+            JsonNode before = node.page("/leafz");
+            long id = before.at("/leafs/0/id").asLong();
+
+            Message answer = linked.connect("nats://admin:pw@127.0.0.1:" + node.clientPort())
+                    .request(
+                            "$SYS.REQ.SERVER." + before.get("server_id").asText() + ".KICK",
+                            ("{\"cid\":" + id + "}").getBytes(ISO_8859_1),
+                            TIMEOUT);
+
+            assertThat(JSON.readTree(answer.getData()).has("error")).isFalse();
+            await().until(() -> node.page("/leafz").at("/leafs/0/id").asLong() > id);
+        }
+    }
+
+    @Test
+    void shouldShowWhenTheCertificatesOfLinksExpire(@TempDir Path directory) throws Exception {
+        Instant now = Instant.now();
+        CertificateAuthority authority = CertificateAuthority.create(directory.resolve("authority"), now);
+        Instant end = authority.issue("a", directory).getNotAfter().toInstant();
+        String tls = "tls { cert_file: \"%s\", key_file: \"%s\" }"
+                .formatted(directory.resolve(Names.CERTIFICATE), directory.resolve(Names.KEY));
+        String settings = """
+                leafnodes { remotes: [{ url: "tls://127.0.0.1:%d", %s }] }
+                cluster { nats_routes: true, %s, %s }
+                """.formatted(LoopbackPorts.free(1), tls, LinkKind.listen(LoopbackPorts.free(1)), tls);
+        try (TestCluster cluster = TestCluster.startWith(settings, 1)) {
+            TestNode node = cluster.nodes().get(0);
+
+            assertThat(node.page("/varz").at("/cluster/tls_cert_not_after").asText())
+                    .isEqualTo(end.toString());
+            assertThat(node.metrics()).contains(expiryMetric("leaf links", end), expiryMetric("route links", end));
+        }
+    }
+
+    private static String expiryMetric(String shownTo, Instant end) {
+        return "stanchion_certificate_expiry_timestamp_seconds{shown_to=\"" + shownTo + "\"} "
+                + (double) end.getEpochSecond();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.stanchion.node.cluster;
 
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import java.util.List;
 
 /**
@@ -14,4 +15,9 @@ public record ListenAddresses(
         List<String> monitors,
         boolean areMonitorsSecure,
         List<String> webSockets,
-        boolean areWebSocketsSecure) {}
+        boolean areWebSocketsSecure,
+        List<LinkPort> links) {
+
+    /** A port for other NATS servers. */
+    public record LinkPort(LinkProtocol protocol, List<String> addresses, boolean isSecure) {}
+}

@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.status.AccountStatus;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.node.monitor.page.AccountStatistics.AccountStats;
 import io.stanchion.node.monitor.page.JsonRecords;
 import io.stanchion.node.monitor.page.NodeView;
@@ -52,9 +53,11 @@ final class AccountEvents {
         if (!isHeard) {
             return;
         }
+        NetworkStatus network = node.network();
         for (AccountStatus account : connections.accounts()) {
-            if (news.contains(account.name()) || (isRepeated && account.connections() > 0)) {
-                events.publish(subject(account.name()), () -> write(account));
+            if (news.contains(account.name())
+                    || (isRepeated && (account.connections() > 0 || network.leafNodes(account.name()) > 0))) {
+                events.publish(subject(account.name()), () -> write(account, network));
             }
         }
     }
@@ -64,6 +67,10 @@ final class AccountEvents {
     }
 
     String write(AccountStatus account) {
-        return envelope.event("account_connections", JsonRecords.fields(AccountStats.of(account, node.network())));
+        return write(account, node.network());
+    }
+
+    private String write(AccountStatus account, NetworkStatus network) {
+        return envelope.event("account_connections", JsonRecords.fields(AccountStats.of(account, network)));
     }
 }

@@ -1,28 +1,36 @@
 package io.stanchion.node.system;
 
-import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
+import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.node.audit.AuditLog;
+import io.stanchion.node.monitor.page.NodeView;
 
-/** Disconnects the client with the number {@code cid}. Most client libraries connect again at once. */
+/** Disconnects the client or the leaf link with the number {@code cid}. Spokes and most client libraries connect again. */
 final class KickService implements SystemService {
     private final Envelope envelope;
-    private final ConnectionDirectory connections;
+    private final NodeView node;
 
-    KickService(Envelope envelope, ConnectionDirectory connections) {
+    KickService(Envelope envelope, NodeView node) {
         this.envelope = envelope;
-        this.connections = connections;
+        this.node = node;
     }
 
     @Override
     public String answer(SystemRequest request) throws FailedRequestException {
         long id = request.options().number("cid");
-        ConnectionStatus client = connections.disconnect(id);
-        if (client == null) {
-            throw new FailedRequestException(FailedRequestException.FAILED, "no such client or leafnode id");
-        }
-        AuditLog.note(request.caller(), "disconnected client " + describe(client));
+        ConnectionStatus client = node.connections().disconnect(id);
+        String closed = client == null ? disconnectLeaf(id) : "client " + describe(client);
+        AuditLog.note(request.caller(), "disconnected " + closed);
         return envelope.done();
+    }
+
+    /** Returns a description of the link. */
+    private String disconnectLeaf(long id) throws FailedRequestException {
+        LinkStatus link = node.disconnectLeaf(id)
+                .orElseThrow(() ->
+                        new FailedRequestException(FailedRequestException.FAILED, "no such client or leafnode id"));
+        return "leaf link " + id + " (" + link.ip() + ":" + link.port() + ", server "
+                + link.identity().serverName() + ")";
     }
 
     static String describe(ConnectionStatus client) {

@@ -1,6 +1,5 @@
 package io.stanchion.node.system;
 
-import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
@@ -25,10 +24,7 @@ final class MemberWatch {
 
     /** A link counts when its interest has arrived, because the statistics would not be sent there before. */
     void check(NetworkStatus network) {
-        network.service(LinkProtocol.ROUTE)
-                .or(() -> network.service(LinkProtocol.SUPER_CLUSTER))
-                .map(LinkServiceStatus::name)
-                .ifPresent(envelope::setCluster);
+        network.clusterName().ifPresent(envelope::setCluster);
         Set<Long> links = network.links().stream()
                 .filter(link -> link.protocol() != LinkProtocol.LEAF && link.subscriptions() > 0)
                 .map(LinkStatus::id)

@@ -76,7 +76,7 @@ public final class SystemServices implements AutoCloseable {
         forAll.put("STATSZ", statistics);
         forAll.put("IDZ", new IdzService(nodeInfo));
         Map<String, SystemService> forOne = new HashMap<>(forAll);
-        forOne.put("KICK", new KickService(envelope, node.connections()));
+        forOne.put("KICK", new KickService(envelope, node));
         forOne.put("LDM", new LameDuckService(envelope, node.connections()));
         forOne.put("RELOAD", new ReloadService(envelope, reload));
         Router router = system.router();
@@ -87,8 +87,10 @@ public final class SystemServices implements AutoCloseable {
         newAccounts = node.accounts().listen(this::serve);
         repeat(timers, "account events", accountEvents::report, AccountEvents.PERIOD_SECONDS);
         repeat(timers, "statistics for operators", this::reportStatistics, STATISTICS_SECONDS);
-        MemberWatch members = new MemberWatch(envelope, this::reportStatistics);
-        repeat(timers, "new members", () -> members.check(node.network()), MemberWatch.PERIOD_SECONDS);
+        if (node.network().clusterName().isPresent()) {
+            MemberWatch members = new MemberWatch(envelope, this::reportStatistics);
+            repeat(timers, "new members", () -> members.check(node.network()), MemberWatch.PERIOD_SECONDS);
+        }
     }
 
     private static void repeat(ScheduledExecutorService timers, String name, Runnable task, long seconds) {

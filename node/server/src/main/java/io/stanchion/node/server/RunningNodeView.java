@@ -5,7 +5,10 @@ import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.link.status.LinkCertificates;
+import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
@@ -215,6 +218,16 @@ record RunningNodeView(
     @Override
     public NetworkStatus network() {
         return serverLinks.status();
+    }
+
+    @Override
+    public LinkCertificates linkCertificates() {
+        return serverLinks.certificates();
+    }
+
+    @Override
+    public Optional<LinkStatus> disconnectLeaf(long id) {
+        return serverLinks.context().links().disconnect(LinkProtocol.LEAF, id);
     }
 
     @Override

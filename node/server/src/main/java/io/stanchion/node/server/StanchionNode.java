@@ -205,6 +205,7 @@ public final class StanchionNode implements AutoCloseable {
         clients.start();
         closeStack.add("links", serverLinks); // once more, so that the links close before the gateway
         certificates.start(clients.gateway(), links, serverLinks, clients.resolver());
+        serverLinks.watchExpiry(timers);
         serveOperators();
         closeStack.add(LEADERSHIP_TRANSFER, this::transferLeadership);
 
@@ -282,7 +283,8 @@ public final class StanchionNode implements AutoCloseable {
                 urls(config.monitor().host(), monitorPort),
                 config.monitor().secure(),
                 urls(webSocket.host(), webSocket.port()),
-                webSocket.tls().isOn());
+                webSocket.tls().isOn(),
+                serverLinks.ports());
     }
 
     private static List<String> urls(String host, int port) throws IOException {

@@ -36,7 +36,7 @@ public final class PathValidator {
                 () -> checkSql(config),
                 () -> checkTls(config.gateway().tls(), "tls"),
                 () -> checkTls(config.gateway().webSocket().tls(), "websocket.tls"),
-                () -> config.links().checkFiles(),
+                () -> config.links().readFiles(),
                 () -> checkAccountServer(config.accounts().resolver().server()),
                 () -> checkExternal(config.streaming().external()),
                 () -> config.cluster().security().identity())) {

@@ -1,6 +1,8 @@
 package io.stanchion.node.cli.process;
 
+import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.node.cluster.ListenAddresses;
+import io.stanchion.node.cluster.ListenAddresses.LinkPort;
 import io.stanchion.node.config.NodeConfig.RunFiles;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.io.IoErrors;
@@ -148,7 +150,19 @@ public final class ProcessFiles implements AutoCloseable {
             json += ",\"websocket\":[" + urls(listeners.areWebSocketsSecure() ? "wss" : "ws", listeners.webSockets())
                     + "]";
         }
+        for (LinkPort link : listeners.links()) {
+            json += ",\"" + fieldOf(link.protocol()) + "\":[" + urls(link.isSecure() ? "tls" : "nats", link.addresses())
+                    + "]";
+        }
         return json + "}";
+    }
+
+    private static String fieldOf(LinkProtocol protocol) {
+        return switch (protocol) {
+            case LEAF -> "leafnodes";
+            case SUPER_CLUSTER -> "gateway";
+            case ROUTE -> "cluster";
+        };
     }
 
     private static String urls(String scheme, List<String> addresses) {

@@ -26,7 +26,8 @@ class ProcessFilesTest {
 
         try (ProcessFiles files = new ProcessFiles(program)) {
             files.replace(new RunFiles(pid.toString(), directory.toString()));
-            files.showPorts(new ListenAddresses(List.of("127.0.0.1:4222"), List.of(), false, List.of(), false));
+            files.showPorts(
+                    new ListenAddresses(List.of("127.0.0.1:4222"), List.of(), false, List.of(), false, List.of()));
 
             for (Path file : List.of(pid, ports)) {
                 assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));

@@ -88,6 +88,10 @@ final class LabelledCollector implements MultiCollector {
         if (peerEnd != null) {
             ends.add(new Labelled<>(MetricFamilies.labels("shown_to", "nodes"), peerEnd));
         }
+        node.linkCertificates()
+                .expiries()
+                .forEach((protocol, end) -> ends.add(new Labelled<>(
+                        MetricFamilies.labels("shown_to", LinkMetrics.kindOf(protocol) + " links"), end)));
         return ends;
     }
 

@@ -27,7 +27,7 @@ final class LinkMetrics {
                 .toList();
     }
 
-    private static String kindOf(LinkProtocol protocol) {
+    static String kindOf(LinkProtocol protocol) {
         return switch (protocol) {
             case LEAF -> "leaf";
             case SUPER_CLUSTER -> "gateway";

@@ -5,6 +5,8 @@ import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.link.status.LinkCertificates;
+import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
@@ -127,6 +129,15 @@ public interface NodeView {
     /** The links to other NATS servers. */
     default NetworkStatus network() {
         return NetworkStatus.NONE;
+    }
+
+    default LinkCertificates linkCertificates() {
+        return LinkCertificates.NONE;
+    }
+
+    /** Closes the leaf link with this ID. Returns its last status; empty if there is no such link. */
+    default Optional<LinkStatus> disconnectLeaf(long id) {
+        return Optional.empty();
     }
 
     StanCounters streaming();

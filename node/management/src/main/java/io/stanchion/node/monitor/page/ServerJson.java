@@ -6,6 +6,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.link.status.LinkCertificates;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.status.LinkTraffic;
@@ -123,14 +124,14 @@ final class ServerJson {
             List<Remote> gateways,
             @JsonInclude(NON_DEFAULT) boolean rejectUnknown)
             implements Section {
-        static Section of(LinkServiceStatus service) {
+        static Section of(LinkServiceStatus service, LinkCertificates certificates) {
             boolean isLeaf = service.protocol() == LinkProtocol.LEAF;
             boolean listens = service.port() > 0;
             return new Links(
                     service.name(),
                     listens ? service.host() : "",
                     service.port(),
-                    listens ? LinkSecurity.of(service) : null,
+                    listens ? LinkSecurity.of(service, certificates) : null,
                     service.advertise(),
                     isLeaf ? Remote.of(service) : List.of(),
                     isLeaf ? List.of() : Remote.of(service),
@@ -142,15 +143,21 @@ final class ServerJson {
             double authTimeout,
             double tlsTimeout,
             @JsonInclude(NON_DEFAULT) boolean tlsRequired,
-            @JsonInclude(NON_DEFAULT) boolean tlsVerify) {
-        static LinkSecurity of(LinkServiceStatus service) {
+            @JsonInclude(NON_DEFAULT) boolean tlsVerify,
+            @Nullable Instant tlsCertNotAfter) {
+        static LinkSecurity of(LinkServiceStatus service, LinkCertificates certificates) {
             TlsSettings tls = Objects.requireNonNullElse(service.tls(), TlsSettings.OFF);
             return new LinkSecurity(
                     (service.authTimeoutMillis() > 0 ? service.authTimeoutMillis() : Authenticator.TIMEOUT_MILLIS)
                             / 1000.0,
                     tls.timeoutMillis() / 1000.0,
                     tls.isOn(),
-                    tls.isOn() && tls.clientCertificate() != TlsSettings.ClientCertificate.NONE);
+                    tls.isOn() && tls.clientCertificate() != TlsSettings.ClientCertificate.NONE,
+                    certificates.ports().stream()
+                            .filter(port -> port.protocol() == service.protocol())
+                            .map(port -> port.tls().certificate().getNotAfter().toInstant())
+                            .findAny()
+                            .orElse(null));
         }
     }
 

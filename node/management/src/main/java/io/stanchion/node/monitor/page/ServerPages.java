@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The pages of nats-server about the server itself. */
 public final class ServerPages {
@@ -170,9 +169,9 @@ public final class ServerPages {
         TlsSettings settings = tls == null ? TlsSettings.OFF : tls.settings();
         Off off = new Off();
         return new Features(
-                cluster(network.service(LinkProtocol.ROUTE).orElse(null)),
-                network.service(LinkProtocol.SUPER_CLUSTER).map(Links::of).orElse(off),
-                network.service(LinkProtocol.LEAF).map(Links::of).orElse(off),
+                cluster(network),
+                links(network, LinkProtocol.SUPER_CLUSTER),
+                links(network, LinkProtocol.LEAF),
                 off,
                 off,
                 webSocket.isOn() ? WebSocket.of(webSocket) : off,
@@ -180,17 +179,30 @@ public final class ServerPages {
                 TimeUnit.MILLISECONDS.toNanos(node.limits().writeDeadlineMillis()));
     }
 
-    private Section cluster(@Nullable LinkServiceStatus routes) {
+    private Section links(NetworkStatus network, LinkProtocol protocol) {
+        return network.service(protocol)
+                .map(service -> Links.of(service, node.linkCertificates()))
+                .orElseGet(Off::new);
+    }
+
+    private Section cluster(NetworkStatus network) {
+        String name = network.clusterName().orElse(nodeInfo.names().clusterId());
+        LinkServiceStatus routes = network.service(LinkProtocol.ROUTE).orElse(null);
         List<String> urls = new ArrayList<>();
         node.peers().forEach(peer -> urls.add(new NodeInfo.Address(peer.host(), peer.port()).toString()));
         if (routes == null) {
-            return nodeInfo.isClustered()
-                    ? new Cluster(nodeInfo.names().clusterId(), null, null, null, urls, List.of())
+            return nodeInfo.isClustered() || network.clusterName().isPresent()
+                    ? new Cluster(name, null, null, null, urls, List.of())
                     : new Off();
         }
         routes.remotes().forEach(remote -> urls.addAll(remote.urls()));
         return new Cluster(
-                routes.name(), routes.host(), routes.port(), LinkSecurity.of(routes), urls, Remote.of(routes));
+                name,
+                routes.host(),
+                routes.port(),
+                LinkSecurity.of(routes, node.linkCertificates()),
+                urls,
+                Remote.of(routes));
     }
 
     public Page jetStream() {

@@ -9,7 +9,7 @@ export const linkTable = new Table([
   {title: 'Kind', text: link => link.kind, order: link => link.kind},
   {title: 'State', text: state, order: state, mark: link => isInTrouble(link) ? 'bad' : ''},
   {title: 'Account', kind: 'minor', text: link => name(link.account ?? 'all'), order: link => link.account ?? ''},
-  {title: 'Address', kind: 'minor', text: link => link.address, order: link => link.address},
+  {title: 'Address', kind: 'minor unbroken', text: link => link.address, order: link => link.address},
   {title: 'Round trip', kind: 'minor', text: link => link.rtt?.replace(/(\.\d)\d+/, '$1') ?? '', order: link => link.name},
   figure('Messages in', 'in_msgs'),
   figure('Messages out', 'out_msgs'),
@@ -32,13 +32,13 @@ export function isInTrouble(link) {
 }
 
 function established(kind, id, title, link, streaming = link.streaming) {
-  return {...link, key: id, kind, name: title, streaming, address: `${link.ip}:${link.port}`};
+  return {...link, key: id, kind, name: title, streaming, address: `${link.ip.includes(':') ? `[${link.ip}]` : link.ip}:${link.port}`};
 }
 
 function missing(kind, remotes = []) {
   return remotes.filter(remote => !remote.connected).map((remote, i) => {
-    const address = remote.urls?.join(', ') ?? '';
-    return {key: `${kind} ${i}`, kind, name: remote.name ?? address, account: remote.local_account, address, isDown: true};
+    const addresses = remote.urls ?? [];
+    return {key: `${kind} ${i}`, kind, name: remote.name ?? addresses.join(', '), account: remote.local_account, address: addresses[0] ?? '', isDown: true};
   });
 }
 

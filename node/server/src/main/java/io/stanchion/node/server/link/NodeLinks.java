@@ -5,11 +5,20 @@ import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.link.NodeFacts.Topic;
 import io.stanchion.gateway.link.network.LinksConfig;
 import io.stanchion.gateway.link.network.ServerLinks;
+import io.stanchion.gateway.link.status.LinkCertificates;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.cluster.ListenAddresses.LinkPort;
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.task.PeriodicTask;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -135,8 +144,32 @@ public final class NodeLinks implements AutoCloseable {
         }
     }
 
+    public LinkCertificates certificates() {
+        return links.certificates();
+    }
+
+    /** Logs a warning now and each day for each certificate that expires soon. */
+    public void watchExpiry(ScheduledExecutorService timers) {
+        Runnable warn = () -> certificates().expiryWarnings(Instant.now()).forEach(log::warn);
+        var unused = timers.scheduleWithFixedDelay(
+                new PeriodicTask("watching the certificates for links", warn), 0, 1, TimeUnit.DAYS);
+    }
+
     public NetworkStatus status() {
         return links.status();
+    }
+
+    /** The ports at which other servers connect. */
+    public List<LinkPort> ports() throws IOException {
+        List<LinkPort> ports = new ArrayList<>();
+        for (LinkServiceStatus service : status().services()) {
+            if (service.port() > 0) {
+                TlsSettings tls = service.tls();
+                List<String> addresses = NatsServer.urlsOf(service.host(), service.port());
+                ports.add(new LinkPort(service.protocol(), addresses, tls != null && tls.isOn()));
+            }
+        }
+        return ports;
     }
 
     public LinkContext context() {
