@@ -25,13 +25,16 @@ import org.jspecify.annotations.Nullable;
  * RS+ ..., PING   <--->    RS+ ..., PING
  * </pre>
  *
- * <p>The acceptor sends its INFO at once, because a newer dialler waits for it. The route is registered at the peer's INFO, not at its
+ * <p>A port with a password sends its INFO only after the login. When a route ends, nats-server 2.10 and later dials back without a login,
+ * and counts that connection as a route from our INFO on. It would refuse our own attempts as duplicates, and dial again after each refusal.
+ *
+ * <p>The acceptor does not wait for the dialler's INFO, because a newer dialler waits for ours. The route is registered at the peer's INFO, not at its
  * CONNECT: such a dialler also opens a connection for its system account, and gives that one up without an INFO. Nothing confirms a login,
  * so other servers hear of the route only after the PONG.
  */
 final class RouteDialect implements Dialect {
-    /** The heap for one byte of INFO: its addresses are strings in several lists. */
-    private static final int HEAP_BYTES_PER_INFO_BYTE = 4;
+    /** What a route keeps of an INFO takes at most this many times the heap of its JSON. */
+    private static final int INFO_FACTOR = 3;
 
     private final Routes routes;
     private final LinkContext context;
@@ -46,6 +49,7 @@ final class RouteDialect implements Dialect {
     private @Nullable Authenticator checkedBy;
     private @Nullable Greeting sent;
     private SubjectRules peerExports = SubjectRules.ALL;
+    private long changedInfoBytes;
 
     // Null until the route is registered.
     private @Nullable RoutedServer peer;
@@ -64,11 +68,20 @@ final class RouteDialect implements Dialect {
 
     @Override
     public void onOpen() {
-        sent = routes.greeting();
+        Greeting greeting = routes.greeting();
         if (link.isDialled()) {
-            link.sendConnect(sent.connect(Objects.requireNonNull(link.url())));
+            link.sendConnect(greeting.connect(Objects.requireNonNull(link.url())));
         }
-        link.sendInfo(sent.info());
+        if (link.isDialled() || !greeting.settings().authenticator().isRequired()) {
+            sendFirstInfo(greeting);
+        }
+    }
+
+    private void sendFirstInfo(Greeting greeting) {
+        if (sent == null) {
+            sent = greeting;
+            link.sendInfo(greeting.info());
+        }
     }
 
     @Override
@@ -81,7 +94,11 @@ final class RouteDialect implements Dialect {
             return;
         }
         login = connect.credentials();
-        authenticate(() -> isOwnCluster(connect));
+        Greeting greeting = routes.greeting();
+        authenticate(() -> {
+            sendFirstInfo(greeting);
+            isOwnCluster(connect);
+        });
     }
 
     private void authenticate(Runnable then) {
@@ -96,10 +113,11 @@ final class RouteDialect implements Dialect {
         if (named.isEmpty() || named.equals(own) || greetingOfPeer.flag("cluster_dynamic")) {
             return true;
         }
+        String shown = LinkIdentity.printable(named);
         link.fail(
-                "the server is in the cluster " + named + ", and this node in " + own
+                "the server is in the cluster " + shown + ", and this node in " + own
                         + "; give both the same cluster.name",
-                "Rejecting connection, cluster name \"" + named + "\" does not match \"" + own + "\"",
+                "Rejecting connection, cluster name \"" + shown + "\" does not match \"" + own + "\"",
                 CloseReason.WRONG_CLUSTER);
         return false;
     }
@@ -144,7 +162,7 @@ final class RouteDialect implements Dialect {
         }
         peer = new RoutedServer(context, link, described);
         if (link.establish(Link.TRUSTED_OWNER, identity(described, info))
-                && link.tryCharge((long) HEAP_BYTES_PER_INFO_BYTE * info.encodedBytes())) {
+                && link.tryCharge(INFO_FACTOR * info.heapBytes())) {
             start(peer, info);
         }
     }
@@ -209,6 +227,11 @@ final class RouteDialect implements Dialect {
             awaitControlThread();
             return;
         }
+        link.release(changedInfoBytes);
+        changedInfoBytes = INFO_FACTOR * info.heapBytes();
+        if (!link.tryCharge(changedInfoBytes)) {
+            return;
+        }
         peerExports = info.rules("export");
         link.identify(identity(server.info(), info));
         Objects.requireNonNull(accounts).change(permissions());
@@ -245,7 +268,7 @@ final class RouteDialect implements Dialect {
                 described.serverName(),
                 context.clusterName(),
                 "",
-                login.user(),
+                LinkIdentity.printable(login.user()),
                 target != null && target.isConfigured(),
                 info.rules("import"),
                 info.rules("export"));

@@ -26,6 +26,7 @@ import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -296,7 +297,8 @@ class ReferenceRoutesTest {
     @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
-    void shouldDialWithPasswordAndTls(Version version, @TempDir Path directory) throws Exception {
+    void shouldDialWithAPasswordAndOnlyWithTheRightCertificate(Version version, @TempDir Path directory)
+            throws Exception {
         TestKeys keys = TestKeys.generate(directory, "member", "localhost");
         TlsSettings tls = RoutesTest.tls(keys);
         real = startReal(version, "real", cluster(routePort, """
@@ -304,9 +306,34 @@ class ReferenceRoutesTest {
                 tls { cert_file: "%1$s", key_file: "%2$s", ca_file: "%1$s", timeout: 30 }
                 """.formatted(keys.certificateFile(), keys.keyFile())));
 
-        node = resources.add(new RouteNode(
-                "a", settings().with(own -> own.tls = tls).dialling("route:s3cret@localhost:" + routePort)));
+        TlsSettings untrusted = RoutesTest.tls(TestKeys.generate(directory, "untrusted", "localhost"));
+        RouteNode.Settings settings = settings().dialling("route:s3cret@localhost:" + routePort);
+        node = resources.add(new RouteNode("a", settings.with(own -> own.tls = untrusted)));
+        real.awaitLog("TLS route handshake error");
+        assertThat(node.peers()).isEmpty();
 
+        node.reload(settings.with(own -> own.tls = tls));
+
+        Traffic.assertOneCopyForEachSubscription(here("A"), there("A"));
+    }
+
+    /** The server dials back without a login at once. */
+    @Soak
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldRestoreADialledRouteWithAPasswordAfterItHasBroken(Version version) throws Exception {
+        real = startReal(
+                version, "real", cluster(routePort, "authorization { user: route, password: s3cret, timeout: 30 }"));
+        TcpProxy proxy = resources.add(TcpProxy.to(routePort));
+        node = resources.add(new RouteNode(
+                "a", settings().withLogin("route", "s3cret").dialling("route:s3cret@127.0.0.1:" + proxy.port())));
+        await().until(() -> node.confirmedRoutes() == 1);
+
+        proxy.cut();
+        await().until(() -> node.confirmedRoutes() == 0 && node.failedHandshakes() > 0);
+        proxy.heal();
+
+        await().until(() -> node.confirmedRoutes() == 1);
         Traffic.assertOneCopyForEachSubscription(here("A"), there("A"));
     }
 

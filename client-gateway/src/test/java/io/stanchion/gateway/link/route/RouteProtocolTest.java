@@ -132,11 +132,21 @@ class RouteProtocolTest {
     }
 
     @Test
+    void shouldSendNoInfoToAServerWithoutTheLogin() throws IOException {
+        node.reload(settings().withLogin("route", "s3cret"));
+        RawPeer peer = resources.add(RawPeer.connect(node.port()));
+
+        peer.say(CONNECT, info("S", ""));
+
+        assertThat(peer.readToEnd()).containsExactly("-ERR 'Authorization Violation'");
+    }
+
+    @Test
     void shouldCloseAnAcceptedRouteWhoseLoginAReloadHasChanged() throws IOException {
         node.reload(settings().withLogin("route", "old"));
-        RawPeer peer = connect("CONNECT {\"user\":\"route\",\"pass\":\"old\"}", info("R", ""));
+        RawPeer peer = resources.add(RawPeer.connect(node.port()));
+        peer.say("CONNECT {\"user\":\"route\",\"pass\":\"old\"}", info("R", ""));
         peer.roundTrip();
-        assertThat(connect(CONNECT, info("S", "")).readToEnd()).containsExactly("-ERR 'Authorization Violation'");
 
         node.reload(settings().withLogin("route", "new"));
 
@@ -224,6 +234,27 @@ class RouteProtocolTest {
         node.reload(settings().with(changed -> changed.imports = allowing("two")));
         assertThat(peer.readLine()).isEqualTo("RS- A one");
         assertThat(json(peer.readLine()).object("import").texts("allow")).containsExactly("two");
+    }
+
+    @Test
+    void shouldChargeARouteForEachAccountAndForItsLatestPermissions() throws IOException {
+        RawPeer peer = join("R", "");
+        long ofRoute = takenBytes();
+
+        node.router("NEW");
+        await().until(() -> takenBytes() > ofRoute);
+
+        peer.say(info("R", ",\"export\":{\"deny\":[" + "\"a\",".repeat(10_000) + "\"a\"]}"));
+        peer.roundTrip();
+        assertThat(takenBytes()).isGreaterThan(ofRoute + 1_000_000);
+
+        peer.say(info("R", ""));
+        peer.roundTrip();
+        assertThat(takenBytes()).isLessThan(ofRoute + 100_000);
+    }
+
+    private long takenBytes() {
+        return node.server.state().clientMemory().takenBytes();
     }
 
     @Test
