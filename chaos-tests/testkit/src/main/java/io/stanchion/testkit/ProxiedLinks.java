@@ -46,7 +46,9 @@ public final class ProxiedLinks implements AutoCloseable {
 
     public String ofNode(int index) {
         int advertised = kind == LinkKind.SUPER_CLUSTER ? toNodes.get(index).port() : closedPort;
-        String server = urls(List.of(toServer.get(index).port()));
+        // A hub of version 2.9 tells its own address in spite of no_advertise.
+        String server = urls(List.of(toServer.get(index).port()))
+                + (kind == LinkKind.SPOKE ? ", ignore_discovered_servers: true" : "");
         return kind.ofNode(listener(firstNodePort + index, advertised), server, options);
     }
 

@@ -284,7 +284,7 @@ public final class MeshLink implements AutoCloseable {
         } else if (answered == stream && reply.hasAccepted()) {
             large.onAccepted(reply.getAccepted());
             drain();
-        } else if (answered == stream) {
+        } else if (answered == stream && reply.hasDeclined()) {
             large.onDeclined(reply.getDeclined());
         }
     }

@@ -14,6 +14,7 @@ import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.peer.Hello;
+import io.stanchion.proto.peer.KeepAlive;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.MeshReply;
 import io.stanchion.proto.peer.RoutedMessage;
@@ -22,10 +23,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The stream of a peer to this node. gRPC calls it from one thread at a time, in order. Messages go directly to the router. */
 public final class MeshSession implements StreamObserver<MeshFrame> {
+    /**
+     * gRPC closes a connection on which the caller has read nothing for ten seconds, unless its PING is answered quickly. Under load that PING
+     * waits behind megabytes of messages. So this node answers after this many messages.
+     */
+    static final int MESSAGES_PER_KEEP_ALIVE = 4096;
+
+    private static final MeshReply STILL_READING =
+            MeshReply.newBuilder().setKeepAlive(KeepAlive.getDefaultInstance()).build();
+
     private final PeerMesh mesh;
     private final StreamObserver<MeshReply> answers;
     private final IncomingLargeMessages large;
     private @Nullable MeshLink caller;
+    private int unansweredMessages;
     private volatile long process;
 
     /** Guarded by {@link #answers}, which other threads use when memory for a large message has become free. */
@@ -113,6 +124,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
                         }
                     }
                 }
+                keepAlive(frame.getRouted().getMessagesCount());
             }
             case LARGE_OFFER -> large.onOffer(frame.getLargeOffer());
             case LARGE_CHUNK ->
@@ -125,6 +137,14 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
             default -> {
                 // a frame of a later version
             }
+        }
+    }
+
+    private void keepAlive(int messages) {
+        unansweredMessages += messages;
+        if (unansweredMessages >= MESSAGES_PER_KEEP_ALIVE) {
+            unansweredMessages = 0;
+            answer(STILL_READING);
         }
     }
 

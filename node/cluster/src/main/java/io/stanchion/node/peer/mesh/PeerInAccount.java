@@ -29,4 +29,15 @@ public record PeerInAccount(MeshLink link, String account) implements Peer {
     public void forward(MessagePage page) {
         link.forward(account, page);
     }
+
+    /** A router compares peers for each message, and the generated methods are slow without C2. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof PeerInAccount peer && link.equals(peer.link) && account.equals(peer.account);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * link.hashCode() + account.hashCode();
+    }
 }

@@ -69,6 +69,18 @@ class MeshSessionIT {
     }
 
     @Test
+    void shouldShowAPeerThatSendsManyMessagesThatItStillReads() {
+        UnknownPeer peer = new UnknownPeer();
+        peer.say(hello(MeshNode.CLUSTER, "b"));
+
+        for (int i = 0; i < 2 * MeshSession.MESSAGES_PER_KEEP_ALIVE + 1; i++) {
+            peer.say(routed("orders", ""));
+        }
+
+        assertThat(peer.keepAlives).isEqualTo(2);
+    }
+
+    @Test
     void shouldRefuseANodeThatIsNotAmongThePeers() {
         for (String nodeId : List.of("", "a", "x")) {
             UnknownPeer unknownPeer = new UnknownPeer();
@@ -234,6 +246,7 @@ class MeshSessionIT {
         private final MeshSession session = new MeshSession(mesh, this);
         private String refusal = "";
         private int welcomes;
+        private int keepAlives;
 
         void say(MeshFrame frame) {
             session.onNext(frame);
@@ -241,8 +254,12 @@ class MeshSessionIT {
 
         @Override
         public void onNext(MeshReply reply) {
-            assertThat(reply.getHello().getNodeId()).isEqualTo("a");
-            welcomes++;
+            if (reply.hasKeepAlive()) {
+                keepAlives++;
+            } else {
+                assertThat(reply.getHello().getNodeId()).isEqualTo("a");
+                welcomes++;
+            }
         }
 
         @Override
