@@ -36,6 +36,10 @@ import java.util.concurrent.TimeUnit;
 /** One kind of fault on a cluster of its own: start, load, fault injections, quiescence, checks. */
 final class Round {
     private static final Duration REST_LIMIT = Duration.ofSeconds(60);
+
+    /** Behind a link there is no prefetch. On a busy machine, a subscriber with a window of one then falls far behind. */
+    private static final Duration REST_LIMIT_BEHIND_LINK = Duration.ofMinutes(3);
+
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(2);
     private static final Duration NO_TIME = Duration.ZERO;
@@ -149,9 +153,10 @@ final class Round {
             client.awaitAnswer("stopped", settings.readyMax());
         }
         Quiescence quiescence = new Quiescence(settings.directory(), REST_NANOS);
-        if (!Await.tryUntil(REST_LIMIT, quiescence::isReached)) {
+        Duration limit = cluster.isLinked() ? REST_LIMIT_BEHIND_LINK : REST_LIMIT;
+        if (!Await.tryUntil(limit, quiescence::isReached)) {
             findings.add(new Finding(
-                    "rest", "deliveries went on for a minute after the last publish was answered", List.of()));
+                    "rest", "deliveries went on for " + limit.toSeconds() + " s after the last publish was answered", List.of()));
         }
         if (!cluster.hasSharedStore()) {
             awaitEqualCounts(cluster);
