@@ -25,6 +25,13 @@ public interface LinkSender extends Sender {
      */
     long addPendingBytes(long bytes);
 
+    /**
+     * Counts the memory of refusals that wait for a confirmation of their epoch.
+     *
+     * @return the new total of all links of this node
+     */
+    long addRefusalBytes(long bytes);
+
     /** Runs a task, on any thread, once the other server has read all that this node has sent to it so far, or the link has ended. */
     void afterRoundTrip(Runnable task);
 }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.stan;
 
+import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * after the end of that epoch. Without this confirmation the refusal is dropped, and the client sees a timeout. Thread-safe.
  */
 final class FencedRefusals {
-    /** Further refusals are dropped. */
+    /** For all accounts of this node. Further refusals are dropped. */
     static final long BYTES_MAX = 8 << 20;
 
     private final ReplicatedLog log;
@@ -28,9 +29,7 @@ final class FencedRefusals {
     /** Has an entry for each epoch whose confirmation is in flight: the refusals that need the next confirmation. */
     private final Map<Long, List<Held>> waiting = new HashMap<>();
 
-    private long bytes;
-
-    private record Held(int bytes, Runnable send) {}
+    private record Held(LinkSender link, int bytes, Runnable send) {}
 
     FencedRefusals(ReplicatedLog log) {
         this.log = log;
@@ -40,20 +39,20 @@ final class FencedRefusals {
      * @param epoch of the request; 0 sends the refusal at once
      * @param heldBytes the memory that {@code send} retains
      */
-    void send(long epoch, Refusal reason, int heldBytes, Runnable send) {
+    void send(LinkSender link, long epoch, Refusal reason, int heldBytes, Runnable send) {
         if (epoch == 0) {
             send.run();
         } else if (reason.getCode() != Refusal.Code.LINK_REASSIGNED) {
-            confirm(epoch, hold(epoch, new Held(heldBytes, send)));
+            confirm(epoch, hold(epoch, new Held(link, heldBytes, send)));
         }
     }
 
     /** Returns the refusals to confirm now; null if there are none. */
     private synchronized @Nullable List<Held> hold(long epoch, Held refusal) {
-        if (bytes + refusal.bytes > BYTES_MAX) {
+        if (refusal.link.addRefusalBytes(refusal.bytes) > BYTES_MAX) {
+            refusal.link.addRefusalBytes(-refusal.bytes);
             return null;
         }
-        bytes += refusal.bytes;
         List<Held> next = waiting.get(epoch);
         if (next != null) {
             next.add(refusal);
@@ -81,7 +80,7 @@ final class FencedRefusals {
 
     /** Returns the refusals that have arrived meanwhile; null if there are none. */
     private synchronized @Nullable List<Held> release(long epoch, List<Held> done) {
-        done.forEach(refusal -> bytes -= refusal.bytes);
+        done.forEach(refusal -> refusal.link.addRefusalBytes(-refusal.bytes));
         List<Held> next = waiting.remove(epoch);
         if (next == null || next.isEmpty()) {
             return null;

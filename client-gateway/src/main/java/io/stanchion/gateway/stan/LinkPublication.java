@@ -49,7 +49,8 @@ final class LinkPublication implements Publication {
     public void onRefused(Refusal reason) {
         link.addPendingBytes(-pendingBytes());
         publication.releaseContent();
-        refusals.send(epoch, reason, answerBytes() + RequestLog.REQUEST_BYTES, () -> publication.onRefused(reason));
+        refusals.send(
+                link, epoch, reason, answerBytes() + RequestLog.REQUEST_BYTES, () -> publication.onRefused(reason));
     }
 
     @Override

@@ -51,7 +51,7 @@ final class RequestLog {
         Consumer<ReplyProto> onAnswer = reply -> {
             link.addPendingBytes(-bytes);
             if (reply.hasRefusal()) {
-                refusals.send(epoch, reply.getRefusal(), bytes, () -> onReply.accept(reply));
+                refusals.send(link, epoch, reply.getRefusal(), bytes, () -> onReply.accept(reply));
             } else {
                 onReply.accept(reply);
             }

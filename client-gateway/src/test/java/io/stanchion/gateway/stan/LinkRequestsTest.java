@@ -148,6 +148,7 @@ class LinkRequestsTest {
         stan.log.answer(OK);
         stan.log.answer(OK);
         assertThat(stan.answers.size()).isBetween(fitting / 2, fitting - 1);
+        assertThat(hub.refusalBytes).isZero();
 
         stan.answers.clear();
         refusePublish();
@@ -333,6 +334,7 @@ class LinkRequestsTest {
         final int serverKey;
         long epoch;
         long pendingBytes;
+        long refusalBytes;
 
         StubLink(long epoch, int serverKey) {
             this.epoch = epoch;
@@ -358,6 +360,12 @@ class LinkRequestsTest {
         public long addPendingBytes(long bytes) {
             pendingBytes += bytes;
             return pendingBytes;
+        }
+
+        @Override
+        public long addRefusalBytes(long bytes) {
+            refusalBytes += bytes;
+            return refusalBytes;
         }
 
         @Override

@@ -101,6 +101,11 @@ final class LinkClients implements LinkSender {
     }
 
     @Override
+    public long addRefusalBytes(long bytes) {
+        return link.addRefusalBytes(bytes);
+    }
+
+    @Override
     public void afterRoundTrip(Runnable task) {
         link.afterRoundTrip(task);
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -25,6 +26,7 @@ public final class LinkServing {
 
     private final Timers timers;
     private final AtomicBoolean isPolling = new AtomicBoolean();
+    private final AtomicLong refusalBytes = new AtomicLong();
     private final LongSupplier clusterNanos;
     private final Set<ServedLink> links = ConcurrentHashMap.newKeySet();
 
@@ -107,6 +109,10 @@ public final class LinkServing {
 
     boolean mayBeReplaced() {
         return mayBeReplaced.getAsBoolean();
+    }
+
+    long addRefusalBytes(long bytes) {
+        return refusalBytes.addAndGet(bytes);
     }
 
     RivalDetector rivals() {

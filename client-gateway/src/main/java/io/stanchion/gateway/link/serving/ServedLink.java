@@ -182,6 +182,10 @@ public final class ServedLink {
         return pendingBytes.addAndGet(bytes);
     }
 
+    long addRefusalBytes(long bytes) {
+        return serving.addRefusalBytes(bytes);
+    }
+
     Collection<Attachment> attachments() {
         return attachments.values();
     }

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,9 +8,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nats.client.Connection;
 import io.nats.client.Message;
+import io.nats.streaming.StreamingConnection;
 import io.stanchion.proto.stan.PubAck;
 import io.stanchion.proto.stan.PubMsg;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -20,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Publishes the numbers from 0 at a fixed rate, whether they are answered or not, and records the answers. Thread-safe. */
 final class SteadyPublisher implements AutoCloseable {
+    private static final String END = "end";
     private static final int BURST = 5;
     private static final long PAUSE_MILLIS = 20;
     private static final int PROGRESS = 50;
@@ -98,12 +102,29 @@ final class SteadyPublisher implements AutoCloseable {
         return Duration.ofNanos(pauseNanosMax.get());
     }
 
-    Set<Integer> acknowledged() {
-        return Set.copyOf(acknowledged);
+    /** Checks the channel against the answers so far, and returns its messages. Reads at a node, because a link may lose any request. */
+    List<String> assertStoredOnceAndInOrder(TestCluster cluster) throws Exception {
+        Set<Integer> acknowledgedBefore = Set.copyOf(acknowledged);
+        List<String> stored = readAll(cluster);
+        List<Integer> numbers = stored.stream().map(Integer::valueOf).toList();
+        assertThat(numbers).doesNotHaveDuplicates().isSorted().containsAll(acknowledgedBefore);
+        assertThat(refused).as("refused, but stored").noneMatch(Set.copyOf(numbers)::contains);
+        return stored;
     }
 
-    Set<Integer> refused() {
-        return Set.copyOf(refused);
+    private List<String> readAll(TestCluster cluster) throws Exception {
+        try (StanClients near = new StanClients(cluster)) {
+            String channel = template.getSubject();
+            StreamingConnection reader = near.open("reader-of-" + channel, cluster.awaitLeader());
+            reader.publish(channel, END.getBytes(UTF_8));
+            Received stored = new Received();
+            ClusterTestBase.subscribe(
+                    reader, channel, stored, ClusterTestBase.options().deliverAllAvailable());
+            await().until(() -> stored.texts().contains(END));
+            return stored.textsBySequence().stream()
+                    .filter(text -> !text.equals(END))
+                    .toList();
+        }
     }
 
     @Override

@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("io.stanchion.node.it.LinkedCluster#all")
 class StreamingLinkFaultsIT {
 
-    private static final String END = "end";
     private static final Duration RECOVERY = Duration.ofSeconds(3);
     private static final int KILLS_MAX = 3;
 
@@ -227,28 +226,10 @@ class StreamingLinkFaultsIT {
             publisher.awaitProgress();
         }
 
-        Set<Integer> acknowledged = publisher.acknowledged();
-        List<String> stored = readAll(name);
-        List<Integer> numbers = stored.stream().map(Integer::valueOf).toList();
-        assertThat(numbers).isSorted().doesNotHaveDuplicates().containsAll(acknowledged);
-        assertThat(publisher.refused()).as("refused, but stored").noneMatch(Set.copyOf(numbers)::contains);
+        List<String> stored = publisher.assertStoredOnceAndInOrder(linked.cluster());
         await().until(() -> Set.copyOf(live.texts()).containsAll(stored));
         assertThat(linked.lost()).isEmpty();
         return publisher.longestPause();
-    }
-
-    /** Reads at a node, because a link may lose any request. */
-    private static List<String> readAll(String channel) throws Exception {
-        try (StanClients near = new StanClients(linked.cluster())) {
-            StreamingConnection reader = near.open(newName(), linked.cluster().awaitLeader());
-            reader.publish(channel, END.getBytes(UTF_8));
-            Received stored = new Received();
-            reader.subscribe(channel, stored, options().deliverAllAvailable().build());
-            await().until(() -> stored.texts().contains(END));
-            return stored.textsBySequence().stream()
-                    .filter(text -> !text.equals(END))
-                    .toList();
-        }
     }
 
     private static TestNode awaitServingLeader() {

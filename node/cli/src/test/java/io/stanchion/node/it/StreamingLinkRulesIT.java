@@ -23,12 +23,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rights of a link to a real NATS server, rivals behind it, imported services and large messages. */
+/** The rights of a link to a real NATS server, rivals behind it, a cluster of hubs, imported services and large messages. */
 @Soak
 class StreamingLinkRulesIT {
     private static final String EACH_LINK = "io.stanchion.node.it.LinkedCluster#all";
@@ -142,6 +144,40 @@ class StreamingLinkRulesIT {
             throws IOException, InterruptedException {
         String page = server.page(kind.page + "?subs=1&accs=1");
         return page.contains("_STAN.sub." + cluster.clusterId()) || !page.contains("rtt");
+    }
+
+    /** Only the first node is linked to the hub of the client, so requests and deliveries also cross a route. */
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void shouldStoreOnceAndInOrderWhileTheServingNodeMovesBetweenTheServersOfAHubCluster(Version version)
+            throws Exception {
+        List<Integer> leafPorts = LinkedCluster.freePorts(2);
+        List<Integer> routePorts = LinkedCluster.freePorts(2);
+        IntFunction<String> hub = index -> "leafnodes { %s }%ncluster { name: hubs, %s, routes: %s }"
+                .formatted(listen(leafPorts.get(index)), listen(routePorts.get(index)), LinkKind.urls(routePorts));
+        IntFunction<String> node = index -> "leafnodes { remotes: [{ urls: %s, ignore_discovered_servers: true }] }%n"
+                .formatted(LinkKind.urls(List.of(leafPorts.get(Math.min(index, 1)))));
+        try (ReferenceServer second = ReferenceServer.start(version, "second", hub.apply(1));
+                LinkedCluster linked = LinkedCluster.start(LinkKind.SPOKE, version, hub.apply(0), node, 3, List.of())) {
+            StreamingConnection session = linked.open("alice");
+            Received live = new Received();
+            session.subscribe("orders", live, fromFirst());
+            SteadyPublisher publisher = new SteadyPublisher(
+                    session.getNatsConnection(), linked.cluster().clusterId(), "alice", "orders");
+            try (publisher) {
+                for (int stops = 0; stops < 3; stops++) {
+                    publisher.awaitProgress();
+                    TestNode serving = linked.awaitServingNode();
+                    serving.stop();
+                    linked.cluster().restart(serving);
+                    linked.awaitLinks();
+                }
+                publisher.awaitProgress();
+            }
+
+            List<String> stored = publisher.assertStoredOnceAndInOrder(linked.cluster());
+            await().until(() -> Set.copyOf(live.texts()).containsAll(stored));
+        }
     }
 
     @ParameterizedTest
