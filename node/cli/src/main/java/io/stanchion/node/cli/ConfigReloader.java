@@ -65,7 +65,7 @@ final class ConfigReloader {
             Set<String> changed = changed(next);
             refuseRestartOfLinks(changed, next);
             refuseSwitchOfPartitioning(next);
-            next.links().readFiles();
+            node.checkLinks(next);
             Set<ReloadScope> reached = EnumSet.noneOf(ReloadScope.class);
             changed.forEach(key -> reached.add(scopeOf(key, next)));
             // First, because it fails if a certificate is unusable, and then nothing changes.

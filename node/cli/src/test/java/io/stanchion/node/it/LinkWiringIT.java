@@ -112,20 +112,18 @@ class LinkWiringIT {
                 TestCluster cluster = TestCluster.start(1)) {
             TestNode node = cluster.nodes().get(0);
 
-            node.reload(text -> remote + text);
-            await().until(() -> new ObjectMapper()
-                            .readTree(hub.page("/leafz"))
-                            .path("leafnodes")
-                            .asInt()
-                    == 1);
+            // A new cluster raises its feature level a moment after its start.
+            await().ignoreException(IOException.class)
+                    .untilAsserted(() -> node.reload(text -> remote + text.replace(remote, "")));
+            await().until(() -> leafNodesOf(hub) == 1);
 
             node.reload(text -> text.replace(remote, ""));
-            await().until(() -> new ObjectMapper()
-                            .readTree(hub.page("/leafz"))
-                            .path("leafnodes")
-                            .asInt()
-                    == 0);
+            await().until(() -> leafNodesOf(hub) == 0);
         }
+    }
+
+    private static int leafNodesOf(ReferenceServer hub) throws IOException {
+        return JSON.readTree(hub.page("/leafz")).path("leafnodes").asInt();
     }
 
     private StanchionBuilder member(int leafPort) {

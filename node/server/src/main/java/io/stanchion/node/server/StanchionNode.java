@@ -312,6 +312,11 @@ public final class StanchionNode implements AutoCloseable {
         clients.reconfigure(changed);
     }
 
+    /** Throws if {@link #reconfigureLinks} would, and changes nothing. Any thread. */
+    public void checkLinks(NodeConfig changed) throws IOException {
+        serverLinks.check(changed.links());
+    }
+
     /** Applies the settings of the links to other servers. Their addresses and names must be unchanged. Any thread. */
     public void reconfigureLinks(NodeConfig changed) throws IOException {
         serverLinks.reconfigure(changed.links());

@@ -109,6 +109,23 @@ public final class NodeLinks implements AutoCloseable {
     }
 
     /**
+     * Changes nothing, so that a reload can fail before it has applied any setting.
+     *
+     * @throws IOException if {@link #reconfigure} would refuse these settings
+     */
+    public void check(LinksConfig changed) throws IOException {
+        checkPrecondition(changed);
+        changed.readFiles();
+    }
+
+    private void checkPrecondition(LinksConfig changed) throws IOException {
+        String missing = changed.isOn() && !config.isOn() ? missingPrecondition() : "";
+        if (!missing.isEmpty()) {
+            throw new IOException("links cannot be added yet: " + missing);
+        }
+    }
+
+    /**
      * Applies settings with the same addresses and names, and reads all certificates again.
      *
      * @throws IOException if a certificate is unusable; then nothing changes
@@ -117,10 +134,7 @@ public final class NodeLinks implements AutoCloseable {
         lock.lock();
         try {
             if (!isStopping && (config.isOn() || changed.isOn())) {
-                String missing = config.isOn() ? "" : missingPrecondition();
-                if (!missing.isEmpty()) {
-                    throw new IOException("links cannot be added yet: " + missing);
-                }
+                checkPrecondition(changed);
                 links.reconfigure(changed);
                 config = changed;
             }
