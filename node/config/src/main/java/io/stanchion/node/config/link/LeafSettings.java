@@ -85,6 +85,14 @@ public final class LeafSettings {
                         || values.get(TLS).clientCertificate() != ClientCertificate.NONE);
     }
 
+    /** The accounts of the remotes, and of the users that only the port has. */
+    static Stream<String> accounts(SettingValues values) {
+        LeafConfig config = build(values);
+        return Stream.concat(
+                config.remotes().stream().map(LeafRemote::account),
+                config.listener().authorization().users().stream().map(User::account));
+    }
+
     static LeafConfig build(SettingValues values) {
         LinkTimeouts timeouts = PORT.timeouts(values, Duration.ZERO, Long.MAX_VALUE);
         return new LeafConfig(

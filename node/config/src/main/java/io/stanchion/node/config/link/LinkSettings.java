@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The three blocks for links, and the rules that concern several of them or other settings. */
@@ -62,6 +63,13 @@ public final class LinkSettings {
     /** Whether the name of this server must differ from those of servers in other configurations. */
     public static boolean needUniqueName(SettingValues values) {
         return SuperClusterSettings.areOn(values) || RouteSettings.areOn(values);
+    }
+
+    /** Whether clients of other servers can reach such an account without one of the users for clients. */
+    public static boolean carryAccount(Predicate<String> account, SettingValues values) {
+        return SuperClusterSettings.areOn(values)
+                || RouteSettings.areOn(values)
+                || LeafSettings.accounts(values).anyMatch(account);
     }
 
     /** The settings of the ports, each with the words that complete "the port for". */

@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.config.ReloadScope;
+import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.security.AccountsType;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.ConfiguredAccounts;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -134,12 +136,12 @@ public final class AccountSettings {
     private static void checkStreaming(SettingValues values, ConfigErrors errors) {
         boolean isHere = values.get(ExternalSettings.NATS_SERVER).isEmpty();
         String account = streaming(values);
+        Predicate<String> hasStreaming =
+                name -> name.equals(account) || values.get(MORE_STREAMING).contains(name);
         if (isHere
                 && haveUsers(values)
-                && users(values)
-                        .map(User::account)
-                        .noneMatch(name -> name.equals(account)
-                                || values.get(MORE_STREAMING).contains(name))) {
+                && LoginSettings.users(values).stream().map(User::account).noneMatch(hasStreaming)
+                && !LinkSettings.carryAccount(hasStreaming, values)) {
             errors.warn(
                     values.locationOf(ACCOUNTS),
                     "no client can use streaming: it is in the account " + account

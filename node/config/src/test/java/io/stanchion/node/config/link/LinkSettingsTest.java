@@ -265,6 +265,24 @@ class LinkSettingsTest {
     }
 
     @Test
+    void shouldWarnOfStreamingWithoutUsersOnlyIfNobodyCanReachIt() throws Exception {
+        String users = "accounts { %s { users: [{ user: u, password: p }] } }\n";
+        String others = users.formatted("APP");
+
+        assertThat(file.load(others).report().warnings())
+                .singleElement()
+                .asString()
+                .contains("no client can use streaming");
+        for (String text : List.of(
+                users.formatted("$SYS"),
+                others + "leaf { remotes: [{ url: x }] }",
+                others + "leaf { port: 1, authorization { user: a, password: b } }",
+                others + "gateway { name: g, port: 1, authorization { user: a, password: b } }")) {
+            assertThat(file.load(text).report().warnings()).as(text).isEmpty();
+        }
+    }
+
+    @Test
     void shouldRefuseUsersAndAccountNamesInOperatorMode() throws Exception {
         TestOperator operator = new TestOperator();
         String trusted =
