@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A port with a password sends its INFO only after the login. When a route ends, nats-server 2.10 and later dials back without a login,
  * and counts that connection as a route from our INFO on. It would refuse our own attempts as duplicates, and dial again after each refusal.
+ * Once that server has its route again, it gets the INFO without a login: it then sees a duplicate, and stops dialling.
  *
  * <p>The acceptor does not wait for the dialler's INFO, because a newer dialler waits for ours. The route is registered at the peer's INFO, not at its
  * CONNECT: such a dialler also opens a connection for its system account, and gives that one up without an INFO. Nothing confirms a login,
@@ -95,6 +96,9 @@ final class RouteDialect implements Dialect {
         }
         login = connect.credentials();
         Greeting greeting = routes.greeting();
+        if (routes.table().contains(connect.text("name"))) {
+            sendFirstInfo(greeting);
+        }
         authenticate(() -> {
             sendFirstInfo(greeting);
             isOwnCluster(connect);

@@ -333,7 +333,10 @@ class ReferenceRoutesTest {
         await().until(() -> node.confirmedRoutes() == 0 && node.failedHandshakes() > 0);
         proxy.heal();
 
-        await().until(() -> node.confirmedRoutes() == 1);
+        AtomicLong attempts = new AtomicLong(-1);
+        await().during(Duration.ofSeconds(2))
+                .until(() ->
+                        attempts.getAndSet(node.failedHandshakes()) == attempts.get() && node.confirmedRoutes() == 1);
         Traffic.assertOneCopyForEachSubscription(here("A"), there("A"));
     }
 
