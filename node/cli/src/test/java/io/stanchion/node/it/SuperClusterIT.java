@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Three nodes in a super-cluster. Their configuration names no other cluster. */
 @Soak
 class SuperClusterIT {
+    private static final String LARGE_PAYLOADS = "max_payload: 2MB\n";
     private static final int MESSAGES = 100;
     private static final int STORED = 10;
     private static final int REQUESTS = 10_000;
@@ -57,8 +58,9 @@ class SuperClusterIT {
 
     private TestCluster startNear() throws Exception {
         return add(TestCluster.startWith(
-                index -> "gateway { name: near, %s }%nleafnodes { %s }%n"
-                        .formatted(listen(gatewayPorts.get(index)), listen(leafPorts.get(index))),
+                index -> LARGE_PAYLOADS
+                        + "gateway { name: near, %s }%nleafnodes { %s }%n"
+                                .formatted(listen(gatewayPorts.get(index)), listen(leafPorts.get(index))),
                 3,
                 List.of()));
     }
@@ -93,14 +95,16 @@ class SuperClusterIT {
     void shouldGiveEachNodeItsOutboundLinksAndSurviveTheOnlyNodeThatOthersKnow(Version version) throws Exception {
         TestCluster near = startNear();
         int farPort = LoopbackPorts.free(1);
-        ReferenceServer far =
-                add(ReferenceServer.start(version, "far-1", gateway("far", farPort, "near", gatewayPorts.get(0))));
+        ReferenceServer far = add(ReferenceServer.start(
+                version, "far-1", LARGE_PAYLOADS + gateway("far", farPort, "near", gatewayPorts.get(0))));
         awaitOutbound(near, "far");
         ReferenceServer third = add(ReferenceServer.start(version, "third-1", gateway("third", "far", farPort)));
         awaitOutbound(near, "far", "third");
         List<Connection> nodes = connect(near);
         Connection atFar = connect(far.port());
         assertOneCopyAndNearQueues(nodes, atFar, "work");
+        assertLargeMessagesInOrder(atFar, nodes);
+        assertLargeMessagesInOrder(nodes.get(1), List.of(atFar));
 
         near.nodes().get(0).stopAbruptly();
 
@@ -241,6 +245,22 @@ class SuperClusterIT {
         Subscription onlyMember = far.subscribe(subject, "q");
         publishAtEach(all, subject);
         assertThat(onlyMember.getPendingMessageCount()).isEqualTo(4 * MESSAGES);
+    }
+
+    private static void assertLargeMessagesInOrder(Connection publisher, List<Connection> receivers) throws Exception {
+        List<Integer> sizes = List.of(1_500_000, 1, 1_100_000, 1_200_000, 2);
+        String subject = publisher.createInbox();
+        List<Subscription> subscriptions =
+                receivers.stream().map(client -> client.subscribe(subject)).toList();
+        receivers.forEach(receiver -> sync(publisher, receiver));
+
+        sizes.forEach(size -> publisher.publish(subject, new byte[size]));
+
+        for (Subscription each : subscriptions) {
+            for (int size : sizes) {
+                assertThat(each.nextMessage(TIMEOUT).getData().length).isEqualTo(size);
+            }
+        }
     }
 
     private static void publishAtEach(List<Connection> clients, String subject) {
