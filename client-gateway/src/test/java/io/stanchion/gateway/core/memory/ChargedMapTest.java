@@ -64,14 +64,14 @@ class ChargedMapTest {
             map.put(key(i, length), true);
         }
         long full = UsedHeap.bytes() - empty;
-        assertThat(memory.takenBytes()).isBetween(full, 2 * full);
-
+        long charged = memory.takenBytes();
         for (int i = 0; i < count; i++) {
             map.remove(key(i, length));
         }
-        assertThat(UsedHeap.bytes() - empty)
-                .as("less than a reference for each")
-                .isLessThan(4L * count);
+        long emptied = UsedHeap.bytes() - empty; // before the first assertion, which loads classes
+
+        assertThat(charged).isBetween(full, 2 * full);
+        assertThat(emptied).as("less than a reference for each").isLessThan(4L * count);
         assertThat(map.get(key(0, length))).isNull(); // keeps the map reachable
     }
 }

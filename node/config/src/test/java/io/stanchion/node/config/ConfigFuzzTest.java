@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.testkit.FuzzTarget;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ class ConfigFuzzTest extends FuzzTarget {
                 gateway { name: g, listen: "h:7222", authorization {user: u, password: p}, gateways: [{name: w, url: "nats://w"}] }
                 cluster { nats_routes: true, port: 6222, authorization {user: u, password: p}, routes: [a], permissions {import: b} }
                 """));
+        seeds.add("streaming { dir: \"a\0b\" }".getBytes(StandardCharsets.UTF_8));
         for (String sample : List.of("single", "three-nodes", "external-nats")) {
             seeds.add(Files.readAllBytes(Path.of("..", "..", "deploy", "conf", sample + ".conf")));
         }

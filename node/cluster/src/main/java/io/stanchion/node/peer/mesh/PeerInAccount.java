@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Another node, as the router of one account sees it. All accounts share the link to that node. */
@@ -33,11 +34,11 @@ public record PeerInAccount(MeshLink link, String account) implements Peer {
     /** A router compares peers for each message, and the generated methods are slow without C2. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof PeerInAccount peer && link.equals(peer.link) && account.equals(peer.account);
+        return other instanceof PeerInAccount peer && Objects.equals(link, peer.link) && account.equals(peer.account);
     }
 
     @Override
     public int hashCode() {
-        return 31 * link.hashCode() + account.hashCode();
+        return 31 * Objects.hashCode(link) + account.hashCode();
     }
 }

@@ -64,6 +64,9 @@ public final class ValueTypes {
     private static class TextType implements ValueType<String> {
         @Override
         public String parse(String text) throws InvalidValueException {
+            if (text.indexOf('\0') >= 0) {
+                throw new InvalidValueException("contains a NUL character, which no name or path may have; remove it");
+            }
             return text;
         }
 
