@@ -156,7 +156,9 @@ final class Round {
         Duration limit = cluster.isLinked() ? REST_LIMIT_BEHIND_LINK : REST_LIMIT;
         if (!Await.tryUntil(limit, quiescence::isReached)) {
             findings.add(new Finding(
-                    "rest", "deliveries went on for " + limit.toSeconds() + " s after the last publish was answered", List.of()));
+                    "rest",
+                    "deliveries went on for " + limit.toSeconds() + " s after the last publish was answered",
+                    List.of()));
         }
         if (!cluster.hasSharedStore()) {
             awaitEqualCounts(cluster);

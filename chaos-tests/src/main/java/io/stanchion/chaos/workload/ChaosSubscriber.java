@@ -52,12 +52,25 @@ final class ChaosSubscriber {
 
     /** True if the server agreed. */
     boolean trySubscribe(StreamingConnection connection) throws InterruptedException {
+        return trySubscribe(connection, options().build());
+    }
+
+    /**
+     * For a subscriber whose response may get lost. The library holds a delivery until the response or the timeout, and with it all other
+     * subscriptions of the same dispatcher.
+     */
+    boolean trySubscribeOnSeparateThread(StreamingConnection connection) throws InterruptedException {
+        return trySubscribe(connection, options().dispatcher("separate").build());
+    }
+
+    private boolean trySubscribe(StreamingConnection connection, SubscriptionOptions options)
+            throws InterruptedException {
         long operation = history.nextOperation();
         history.append(event(Phase.INVOKE, Action.SUBSCRIBE, operation).withNote(plan.write()));
         try {
             subscription = plan.isGroup()
-                    ? connection.subscribe(plan.channel(), plan.group(), this::onMessage, options())
-                    : connection.subscribe(plan.channel(), this::onMessage, options());
+                    ? connection.subscribe(plan.channel(), plan.group(), this::onMessage, options)
+                    : connection.subscribe(plan.channel(), this::onMessage, options);
             history.append(event(Phase.OK, Action.SUBSCRIBE, operation));
             return true;
         } catch (InterruptedException e) {
@@ -69,7 +82,7 @@ final class ChaosSubscriber {
         }
     }
 
-    private SubscriptionOptions options() {
+    private SubscriptionOptions.Builder options() {
         SubscriptionOptions.Builder options = new SubscriptionOptions.Builder()
                 .manualAcks()
                 .maxInFlight(plan.maxInFlight())
@@ -85,7 +98,7 @@ final class ChaosSubscriber {
             case TIME -> options.startAtTimeDelta(SubscriberPlan.TIME_DELTA);
             case NEW -> {} // the default of the protocol
         }
-        return options.build();
+        return options;
     }
 
     private void onMessage(Message message) {

@@ -200,7 +200,10 @@ public final class ClientMain {
             generation++;
         }
         ChaosSubscriber next = newSubscriber(plan.transientSubscriber(round, generation));
-        transientSubscriber = next.trySubscribe(current.streaming()) ? next : null;
+        boolean isSubscribed = plan.isBehindLink()
+                ? next.trySubscribeOnSeparateThread(current.streaming())
+                : next.trySubscribe(current.streaming());
+        transientSubscriber = isSubscribed ? next : null;
         if (transientSubscriber == null) {
             generation++;
         }
