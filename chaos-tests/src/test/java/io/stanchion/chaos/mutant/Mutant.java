@@ -86,7 +86,7 @@ enum Mutant {
             LogMutations.AdmitAnyEpoch.class,
             "link-spoke-node",
             1,
-            300,
+            150,
             "duplicate-messages"),
     POSITION_BEFORE_DATA(
             "io.stanchion.raftsm.store.StoreWriter",
