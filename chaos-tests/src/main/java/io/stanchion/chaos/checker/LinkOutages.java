@@ -20,7 +20,18 @@ final class LinkOutages {
 
     private final List<Outage> outages = new ArrayList<>();
 
-    private record Outage(long fromNanos, long toNanos) {}
+    /** @param connectsFromNanos earlier, because a connect that replaces a session passes the log twice, and probes the old client in between */
+    private record Outage(long connectsFromNanos, long fromNanos, long toNanos) {
+        static Outage of(Event fault, long endNanos, CheckerInput input) {
+            long fromNanos = inFlightSince(fault.nanos(), input);
+            return new Outage(inFlightSince(fromNanos, input), fromNanos, endNanos);
+        }
+
+        boolean covers(Event request) {
+            return request.nanos() >= (request.action() == Action.CONNECT ? connectsFromNanos : fromNanos)
+                    && request.nanos() <= toNanos;
+        }
+    }
 
     private LinkOutages() {}
 
@@ -34,29 +45,28 @@ final class LinkOutages {
             if (begin == null && fault.note().startsWith(FaultLog.OUTAGE)) {
                 begin = fault;
             } else if (begin != null && fault.note().equals(FaultLog.LINKS_SERVED)) {
-                found.outages.add(new Outage(inFlightSince(begin, input), fault.nanos()));
+                found.outages.add(Outage.of(begin, fault.nanos(), input));
                 begin = null;
             }
         }
         if (begin != null) {
-            found.outages.add(new Outage(inFlightSince(begin, input), Long.MAX_VALUE));
+            found.outages.add(Outage.of(begin, Long.MAX_VALUE, input));
         }
         return found;
     }
 
     /** A link keeps the order. So a request is no longer in flight if a later one was acknowledged, however slow the machine is. */
-    private static long inFlightSince(Event fault, CheckerInput input) {
+    private static long inFlightSince(long nanos, CheckerInput input) {
         long lastAnswered = input.publishes()
                 .acknowledged()
-                .filter(publish -> publish.acknowledgedNanos() < fault.nanos())
+                .filter(publish -> publish.acknowledgedNanos() < nanos)
                 .mapToLong(publish -> publish.invoked().nanos())
                 .max()
                 .orElse(input.history().beginNanos());
         return lastAnswered - REORDERING_NANOS;
     }
 
-    boolean cover(Event event) {
-        return outages.stream()
-                .anyMatch(outage -> event.nanos() >= outage.fromNanos && event.nanos() <= outage.toNanos);
+    boolean cover(Event request) {
+        return outages.stream().anyMatch(outage -> outage.covers(request));
     }
 }

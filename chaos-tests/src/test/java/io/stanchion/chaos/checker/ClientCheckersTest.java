@@ -11,6 +11,8 @@ import io.stanchion.chaos.workload.SubscriberPlan;
 import io.stanchion.proto.StanErrors;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The checkers of client histories, on inputs with planted violations. */
 class ClientCheckersTest {
@@ -274,6 +276,18 @@ class ClientCheckersTest {
         checkerInputFixture.events.add(CheckerInputFixture.publish(13, Phase.INVOKE, 12));
         checkerInputFixture.events.add(CheckerInputFixture.publish(14, Phase.OK, 12));
         assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CONNECT, 8.5, 0", "CONNECT, 6.5, 1", "CLOSE, 8.5, 1"})
+    void shouldCountAConnectBeforeAnOutageAsInFlightForTwoPassesThroughTheLog(Action action, double sent, int errors) {
+        checkerInputFixture.guarantee = Guarantee.BEHIND_LINK;
+        checkerInputFixture.events.add(CheckerInputFixture.event(sent, Phase.INVOKE, action, 50, "churn"));
+        addFault(10.5, FaultLog.OUTAGE + "SIGKILL a");
+        addFault(11, FaultLog.LINKS_SERVED);
+        checkerInputFixture.events.add(CheckerInputFixture.event(25, Phase.INFO, action, 50, "churn"));
+
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(errors);
     }
 
     private void addFault(double seconds, String note) {
