@@ -21,8 +21,8 @@ public final class LearnedAccounts {
 
     private static final int NAME_LENGTH_MAX = 256;
 
-    /** Less than the share of an owner, because this memory never returns to the clients. */
-    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
+    /** A quarter of the memory for links: less than the share of an owner, because this memory is never released. */
+    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / ClientMemory.LINKS_PART / 4;
 
     private static final ClientMemory.Owner OWNER = new ClientMemory.Owner("", "accounts of links", 0);
 

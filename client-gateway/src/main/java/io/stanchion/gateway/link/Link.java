@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 public final class Link {
     private static final Logger log = LoggerFactory.getLogger(Link.class);
 
-    /** Is charged for routes and super-cluster links, which have all accounts. No account has this name. */
+    /** Is charged for the buffers and large messages of routes and super-cluster links, which have all accounts. No account has this name. */
     public static final ClientMemory.Owner TRUSTED_OWNER = new ClientMemory.Owner("", "links", 0);
 
     private final LinkContext context;
@@ -91,7 +91,7 @@ public final class Link {
         this.ip = ipOf(socket.remoteAddress());
         this.port = socket.remoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
         this.localIp = ipOf(socket.localAddress());
-        this.memory = new LinkMemory(this, gateway.clientMemory());
+        this.memory = new LinkMemory(this, context);
         this.loopContext = gateway.loopContextOf(socket.eventLoop());
         this.lingeringClose = new LingeringClose(socket);
         ConnectionLimits limits = endpoint.timeouts().applyTo(gateway.limits());
@@ -214,7 +214,7 @@ public final class Link {
     /**
      * Ends the handshake: interest and messages are accepted, PINGs start, and monitoring lists the link. At most once.
      *
-     * @param charged pays for the memory of the link
+     * @param charged pays for the buffers of the link, and for the heap of a spoke
      * @return false if the link is closed
      */
     public boolean establish(ClientMemory.Owner charged, LinkIdentity other) {

@@ -7,6 +7,7 @@ import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.link.serving.LinkServing;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkProtocol;
@@ -20,7 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What all links of one node share. They use the event loops, the limits and the memory of its clients. Thread-safe. */
+/** What all links of one node share. They use the event loops and the limits of its clients. Thread-safe. */
 public final class LinkContext {
     /** Accepted links that have not logged in may take the heap divided by this. Beyond that, a new link evicts one of them. */
     public static final int LOGIN_PART = 64;
@@ -34,6 +35,7 @@ public final class LinkContext {
     private final Supplier<String> clusterIdentity;
     private final EventLoop control;
     private final LinkServing serving;
+    private final ClientMemory memory = ClientMemory.forLinks();
     private final LinkDirectory links = new LinkDirectory();
     private final ConnectionSlots loginSlots =
             new ConnectionSlots(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / LOGIN_PART);
@@ -44,8 +46,7 @@ public final class LinkContext {
             NatsServer server, NodeFacts facts, Supplier<String> clusterName, Supplier<String> clusterIdentity) {
         this.server = server;
         this.facts = facts;
-        this.learnedAccounts =
-                new LearnedAccounts(server.accounts(), server.state().clientMemory());
+        this.learnedAccounts = new LearnedAccounts(server.accounts(), memory);
         this.clusterName = clusterName;
         this.clusterIdentity = clusterIdentity;
         this.control = server.eventLoops().next();
@@ -58,6 +59,11 @@ public final class LinkContext {
 
     public GatewayState gateway() {
         return server.state();
+    }
+
+    /** The memory of routes, gateways and links to hubs. Clients cannot use it up. */
+    public ClientMemory memory() {
+        return memory;
     }
 
     public Accounts accounts() {

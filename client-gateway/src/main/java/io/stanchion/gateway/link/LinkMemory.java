@@ -5,10 +5,13 @@ import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.link.wire.LinkProtocol;
 
 /**
- * The memory of one link. Its heap is charged like that of a client: in the same budget, and with the same shares for users and accounts.
- * Owned by the link's event loop; any thread may use it as a {@link BufferHolder}.
+ * The memory of one link. A spoke logs in as a user, so its heap is charged like that of a client, with the same shares for users and accounts.
+ * Each other link has a share of its own in the {@link LinkContext#memory memory for links}.
+ *
+ * <p>Owned by the link's event loop; any thread may use it as a {@link BufferHolder}.
  */
 final class LinkMemory implements BufferHolder {
     /** An upper bound for a link and its dialect, without TLS and interest. */
@@ -18,16 +21,22 @@ final class LinkMemory implements BufferHolder {
     private static final int USUAL_LINE_BYTES = 2 << 10;
 
     private final Link link;
-    private final ClientMemory budget;
+    private final LinkContext context;
     private volatile ClientMemory.Owner owner;
     private Charge charge;
     private long lineBytes;
 
-    LinkMemory(Link link, ClientMemory budget) {
+    LinkMemory(Link link, LinkContext context) {
         this.link = link;
-        this.budget = budget;
+        this.context = context;
         this.owner = ClientMemory.Owner.of("", "", link.id());
-        this.charge = new Charge(budget, owner);
+        this.charge = newCharge();
+    }
+
+    private Charge newCharge() {
+        return link.protocol() == LinkProtocol.LEAF && !link.isDialled()
+                ? new Charge(context.gateway().clientMemory(), owner)
+                : new Charge(context.memory(), ClientMemory.Owner.of("link " + link.id(), "", link.id()));
     }
 
     static int ofLink(boolean hasTls) {
@@ -39,7 +48,7 @@ final class LinkMemory implements BufferHolder {
         long bytes = charge.bytes() + ofLink(link.isSecure()) + loginBytes;
         charge.release();
         owner = loggedIn;
-        charge = new Charge(budget, loggedIn);
+        charge = newCharge();
         return tryCharge(bytes);
     }
 

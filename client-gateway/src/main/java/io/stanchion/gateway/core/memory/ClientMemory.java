@@ -17,21 +17,27 @@ public final class ClientMemory {
     public static final int SUBSCRIPTIONS_PART = 8;
 
     public static final int CONNECTIONS_PART = 16;
+    public static final int LINKS_PART = 16;
     private static final int EVICTABLE_PART = 64;
     private static final int SATURATION_PART = 64;
 
     private static final int USER_FACTOR = 2;
     private static final int ACCOUNT_FACTOR = 4;
 
+    /** Links are few, so their shares are this many times those of clients. */
+    private static final int LINK_FACTOR = 4;
+
     private final long maxBytes;
     private final long smallConnectionBytesMax;
     private final long reserveBytes;
     private final LongSupplier peerBytes;
+    private final int shareFactor;
     private final Object lock = new Object();
 
     // Guarded by the lock
     private final Usage taken = new Usage();
     private final Usage takenFromReserve = new Usage();
+    private long setAsideBytes;
 
     /**
      * The party that is charged.
@@ -86,7 +92,12 @@ public final class ClientMemory {
 
     /** @param peerBytes the memory that the subscriptions of other nodes use on this node */
     public ClientMemory(long maxBytes, LongSupplier peerBytes) {
+        this(maxBytes, peerBytes, 1);
+    }
+
+    private ClientMemory(long maxBytes, LongSupplier peerBytes, int shareFactor) {
         this.maxBytes = maxBytes;
+        this.shareFactor = shareFactor;
         this.smallConnectionBytesMax = maxBytes / 1024;
         this.reserveBytes = maxBytes / 8;
         this.peerBytes = peerBytes;
@@ -102,6 +113,11 @@ public final class ClientMemory {
         return new ClientMemory(Runtime.getRuntime().maxMemory() / CONNECTIONS_PART, () -> 0);
     }
 
+    /** A sixteenth of the heap, for routes, gateways and links to hubs. A node that has such links takes it from its clients with {@link #setAside}. */
+    public static ClientMemory forLinks() {
+        return new ClientMemory(Runtime.getRuntime().maxMemory() / LINKS_PART, () -> 0, LINK_FACTOR);
+    }
+
     /** A sixty-fourth of the heap. A {@link ChargedMap} that exceeds its share evicts entries, so it never causes the refusal of a connection. */
     public static ClientMemory forEvictableEntries() {
         return new ClientMemory(Runtime.getRuntime().maxMemory() / EVICTABLE_PART, () -> 0);
@@ -112,6 +128,13 @@ public final class ClientMemory {
         return new ClientMemory(Runtime.getRuntime().maxMemory() / SATURATION_PART, () -> 0);
     }
 
+    /** Makes this memory smaller by the size of the other one, so that their sum does not grow. Idempotent; revokes no reservation. */
+    public void setAside(ClientMemory other) {
+        synchronized (lock) {
+            setAsideBytes = other.maxBytes;
+        }
+    }
+
     /**
      * Returns false if the connection, its user or its account would exceed its share.
      *
@@ -119,13 +142,14 @@ public final class ClientMemory {
      */
     public boolean tryTake(Owner owner, long bytes, long connectionBytes) {
         synchronized (lock) {
-            long free = maxBytes - peerBytes.getAsLong() - taken.total - bytes;
+            long free = maxBytes - setAsideBytes - peerBytes.getAsLong() - taken.total - bytes;
+            long share = shareFactor * free;
             boolean isEnough = connectionBytes + bytes <= smallConnectionBytesMax
                     ? free >= reserveBytes || tryTakeFromReserve(owner, bytes)
                     : free >= reserveBytes
-                            && connectionBytes + bytes <= free
-                            && taken.ofUser(owner) + bytes <= USER_FACTOR * free
-                            && taken.ofAccount(owner) + bytes <= ACCOUNT_FACTOR * free;
+                            && connectionBytes + bytes <= share
+                            && taken.ofUser(owner) + bytes <= USER_FACTOR * share
+                            && taken.ofAccount(owner) + bytes <= ACCOUNT_FACTOR * share;
             if (isEnough) {
                 taken.add(owner, bytes);
             }

@@ -45,6 +45,16 @@ public final class ServerLinks implements AutoCloseable {
             services.forEach(LinkService::close);
             throw e;
         }
+        setMemoryAside(config);
+    }
+
+    /** Before the first link needs the memory, because clients do not give back what they have taken. */
+    private void setMemoryAside(LinksConfig config) {
+        if (config.routes() != null
+                || config.superCluster() != null
+                || !config.leaf().remotes().isEmpty()) {
+            context.gateway().clientMemory().setAside(context.memory());
+        }
     }
 
     private <T extends LinkService> T add(T service) {
@@ -78,6 +88,7 @@ public final class ServerLinks implements AutoCloseable {
      */
     public void reconfigure(LinksConfig changed) throws IOException {
         LinkCertificates read = changed.readFiles();
+        setMemoryAside(changed);
         leafNodes.reconfigure(changed.leaf());
         if (superCluster != null) {
             superCluster.reconfigure(Objects.requireNonNull(changed.superCluster()));

@@ -33,7 +33,7 @@ final class RouteNode implements AutoCloseable {
 
     final NodeFacts facts = new NodeFacts();
     final NatsServer server;
-    private final LinkContext context;
+    final LinkContext context;
     private final Routes routes;
 
     /** The block {@code cluster}. */

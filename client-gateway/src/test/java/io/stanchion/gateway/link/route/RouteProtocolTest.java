@@ -12,9 +12,14 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.link.RawPeer;
 import io.stanchion.gateway.link.Resources;
+import io.stanchion.gateway.link.leaf.LeafConfig;
+import io.stanchion.gateway.link.network.LinksConfig;
+import io.stanchion.gateway.link.network.ServerLinks;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.net.ClientAddresses;
 import java.io.IOException;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -253,8 +259,36 @@ class RouteProtocolTest {
         assertThat(takenBytes()).isLessThan(ofRoute + 100_000);
     }
 
+    @Test
+    void shouldTakeRoutesAndTheirInterestWhenClientsHaveExhaustedTheirMemory() throws IOException {
+        ClientMemory ofClients = node.server.state().clientMemory();
+        for (long bytes = 1L << 40, account = 0; bytes > 0; account++) {
+            bytes /= ofClients.tryTake(ClientMemory.Owner.of("A" + account, "user", 0), bytes, 0) ? 1 : 2;
+        }
+
+        RawPeer peer = join("R", "");
+        peer.say(IntStream.range(0, 100).mapToObj(i -> "RS+ UNKNOWN a." + i).toArray(String[]::new));
+        peer.roundTrip();
+
+        assertThat(node.router("UNKNOWN").hasInterest(Subject.of("a.99"))).isTrue();
+    }
+
+    @Test
+    void shouldTakeMemoryFromClientsOnlyIfLinksAreConfigured() throws IOException {
+        Charge client = new Charge(node.server.state().clientMemory(), ClientMemory.Owner.of("A", "user", 0));
+        long third = Runtime.getRuntime().maxMemory() / ClientMemory.SUBSCRIPTIONS_PART / 3;
+
+        resources.add(new ServerLinks(node.context, LinksConfig.OFF));
+        assertThat(client.tryResize(third)).isTrue();
+        client.release();
+
+        resources.add(new ServerLinks(
+                node.context, new LinksConfig(LeafConfig.OFF, null, settings().toConfig())));
+        assertThat(client.tryResize(third)).isFalse();
+    }
+
     private long takenBytes() {
-        return node.server.state().clientMemory().takenBytes();
+        return node.context.memory().takenBytes();
     }
 
     @Test

@@ -23,7 +23,7 @@ public final class HeapRequirement {
     /** Large messages from clients, from the disk, and from other nodes. */
     private static final double LARGE_MESSAGES_PART = 3.0 / LargeMessageMemory.HEAP_PART;
 
-    /** Links to other servers before their login. Afterwards they share the memory of clients. */
+    /** Links to other servers before their login. Afterwards their memory comes out of that for subscriptions. */
     private static final double LINK_LOGINS_PART = 1.0 / LinkContext.LOGIN_PART;
 
     /** The rest is for the program and the garbage collector. */
