@@ -5,7 +5,11 @@ import io.stanchion.proto.Recipient;
 import java.util.List;
 
 /** A streaming service with these requests, without sessions, that permits every delivery. */
-public record FixedStreamingGuard(List<Subject> requests) implements StreamingGuard {
+public record FixedStreamingGuard(List<Subject> requests, Subject exclusiveSubject) implements StreamingGuard {
+    public FixedStreamingGuard(List<Subject> requests) {
+        this(requests, null);
+    }
+
     @Override
     public boolean isRequest(Subject subject) {
         return requests.stream().anyMatch(pattern -> pattern.matches(subject));
@@ -24,10 +28,5 @@ public record FixedStreamingGuard(List<Subject> requests) implements StreamingGu
     @Override
     public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
         return true;
-    }
-
-    @Override
-    public Subject exclusiveSubject() {
-        return null;
     }
 }

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Scope;
-import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.link.NodeFacts.Topic;
@@ -19,7 +19,6 @@ import io.stanchion.gateway.link.serving.LinkServing;
 import io.stanchion.gateway.link.serving.ServedLink;
 import io.stanchion.gateway.link.serving.ServedLink.State;
 import io.stanchion.proto.Login;
-import io.stanchion.proto.Recipient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -95,7 +94,7 @@ class LinkServingTest {
         node = new LinkFixture(ConnectionLimits.defaults());
         listener = node.listen(NO_TIMEOUTS, null);
         serving = node.context.serving();
-        node.router.guardWith(new SoleService());
+        node.router.guardWith(new FixedStreamingGuard(List.of(Subject.of(DISCOVER)), Subject.of(DISCOVER)));
         var unused = node.router.subscribe(
                 Subject.of(DISCOVER),
                 null,
@@ -265,37 +264,5 @@ class LinkServingTest {
         withRival.link.close();
 
         await().until(() -> neighbour.link.state() == State.SERVED);
-    }
-
-    private static final class SoleService implements StreamingGuard {
-        @Override
-        public Subject exclusiveSubject() {
-            return Subject.of(DISCOVER);
-        }
-
-        @Override
-        public List<Subject> requests() {
-            return List.of(exclusiveSubject());
-        }
-
-        @Override
-        public boolean isRequest(Subject subject) {
-            return subject.equals(exclusiveSubject());
-        }
-
-        @Override
-        public boolean isAck(Subject subject) {
-            return false;
-        }
-
-        @Override
-        public boolean hasSession(Login login, String inboxPrefix) {
-            return false;
-        }
-
-        @Override
-        public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
-            return true;
-        }
     }
 }
