@@ -17,7 +17,6 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
-import io.stanchion.chaos.nemesis.LinkFault;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.workload.ClientPlan;
@@ -37,6 +36,10 @@ import java.util.concurrent.TimeUnit;
 /** One kind of fault on a cluster of its own: start, load, fault injections, quiescence, checks. */
 final class Round {
     private static final Duration REST_LIMIT = Duration.ofSeconds(60);
+
+    /** Behind a link there is no prefetch. On a busy machine, a subscriber with a window of one then falls far behind. */
+    private static final Duration REST_LIMIT_BEHIND_LINK = Duration.ofMinutes(3);
+
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(2);
     private static final Duration NO_TIME = Duration.ZERO;
@@ -68,6 +71,9 @@ final class Round {
             try {
                 injectUnderLoad(cluster, history);
                 comeToRest(cluster);
+                if (cluster.isLinked()) {
+                    weighHeaps(cluster, history);
+                }
             } catch (ClusterException e) {
                 findings.add(RoundFailure.finding(e));
             } finally {
@@ -105,7 +111,7 @@ final class Round {
         startClients(cluster, random);
         pass(BETWEEN_FAULTS);
         sample(cluster, history);
-        weighHeaps(cluster, history);
+        weighHeapsUnderLoad(cluster, history);
         long end = System.nanoTime() + settings.plan().time().toNanos();
         do {
             sample(cluster, history);
@@ -116,7 +122,7 @@ final class Round {
             pass(BETWEEN_FAULTS);
         } while (System.nanoTime() - end < 0);
         sample(cluster, history);
-        weighHeaps(cluster, history);
+        weighHeapsUnderLoad(cluster, history);
     }
 
     private void startClients(ProcessCluster cluster, Random random) throws IOException, InterruptedException {
@@ -147,9 +153,12 @@ final class Round {
             client.awaitAnswer("stopped", settings.readyMax());
         }
         Quiescence quiescence = new Quiescence(settings.directory(), REST_NANOS);
-        if (!Await.tryUntil(REST_LIMIT, quiescence::isReached)) {
+        Duration limit = cluster.isLinked() ? REST_LIMIT_BEHIND_LINK : REST_LIMIT;
+        if (!Await.tryUntil(limit, quiescence::isReached)) {
             findings.add(new Finding(
-                    "rest", "deliveries went on for a minute after the last publish was answered", List.of()));
+                    "rest",
+                    "deliveries went on for " + limit.toSeconds() + " s after the last publish was answered",
+                    List.of()));
         }
         if (!cluster.hasSharedStore()) {
             awaitEqualCounts(cluster);
@@ -254,21 +263,19 @@ final class Round {
                 .forEach(node -> history.append(NodeSample.take(history.event(Phase.INFO, Action.SAMPLE, 0), node)));
     }
 
-    /** The full collection pauses each node. For clients behind a link that is an outage, if it lasts long enough. */
-    private static void weighHeaps(ProcessCluster cluster, HistoryWriter history)
-            throws IOException, InterruptedException {
-        if (cluster.isLinked()) {
-            note(history, FaultLog.OUTAGE + "full garbage collections");
+    /** The full collections can make another node serve the links, which loses requests. So linked nodes are weighed only at rest. */
+    private static void weighHeapsUnderLoad(ProcessCluster cluster, HistoryWriter history) {
+        if (!cluster.isLinked()) {
+            weighHeaps(cluster, history);
         }
+    }
+
+    private static void weighHeaps(ProcessCluster cluster, HistoryWriter history) {
         for (NodeProcess node : cluster.nodes()) {
             NodeSample.heapBytes(node)
                     .ifPresent(bytes -> history.append(history.event(Phase.INFO, Action.HEAP, 0)
                             .on("", node.id())
                             .stored(Event.NONE, bytes, false)));
-        }
-        if (cluster.isLinked()) {
-            var unused = cluster.awaitServingNode();
-            LinkFault.endOutage(cluster, what -> note(history, what));
         }
     }
 
