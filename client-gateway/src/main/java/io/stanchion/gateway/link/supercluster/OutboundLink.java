@@ -7,10 +7,13 @@ import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkBinding;
 import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.MessageFrame;
+import io.stanchion.gateway.wire.Credentials;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -69,9 +72,10 @@ final class OutboundLink extends ClusterLink {
         });
     }
 
-    /** Any thread. */
-    boolean hasLoginOfUrl() {
-        return !Objects.requireNonNull(link.url()).credentials().isEmpty();
+    /** Whether the other server was sent the login of one of these URLs. Any thread. */
+    boolean hasLoginOf(List<LinkUrl> urls) {
+        Credentials sent = Objects.requireNonNull(link.url()).credentials();
+        return !sent.isEmpty() && urls.stream().map(LinkUrl::credentials).anyMatch(sent::equals);
     }
 
     private boolean checkCluster(LinkJson info) {

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.supercluster;
 
+import io.stanchion.gateway.link.DialSettings;
 import io.stanchion.gateway.link.Dialler;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkUrl;
@@ -23,6 +24,8 @@ final class RemoteCluster {
     private final RedialPolicy redials = new RedialPolicy();
     private final Dialler dialler;
 
+    private DialSettings settings;
+
     /** Null until the other server has accepted the login. */
     private volatile @Nullable OutboundLink outbound;
 
@@ -40,9 +43,8 @@ final class RemoteCluster {
         this.name = name;
         this.local = local;
         this.remotes = remotes;
-        this.dialler = context.dial(
-                local.config().dialSettings(name, this::nextDelayMillis),
-                link -> new OutboundLink(link, context, local, remotes, name));
+        this.settings = local.config().dialSettings(name, this::nextDelayMillis);
+        this.dialler = context.dial(settings, link -> new OutboundLink(link, context, local, remotes, name));
     }
 
     String name() {
@@ -85,7 +87,7 @@ final class RemoteCluster {
     void onAddressesChanged(OutboundLink link) {
         if (!link.peer().addresses().isEmpty()) {
             remembered = link.peer().addresses();
-            if (link.hasLoginOfUrl()) {
+            if (link.hasLoginOf(settings.urls())) {
                 trusted = remembered;
             }
             updateDialler();
@@ -124,9 +126,15 @@ final class RemoteCluster {
         return inbound.stream();
     }
 
-    /** Applies to the next attempt; an open link stays. */
+    /** Applies to the next attempt; an open link stays. The login of a changed URL goes to no address that the former servers have named. */
     void onReconfigured() {
-        dialler.reconfigure(local.config().dialSettings(name, this::nextDelayMillis));
+        DialSettings changed = local.config().dialSettings(name, this::nextDelayMillis);
+        if (!changed.urls().equals(settings.urls())) {
+            trusted = List.of();
+            updateDialler();
+        }
+        settings = changed;
+        dialler.reconfigure(changed);
     }
 
     LinkServiceStatus.Remote status() {

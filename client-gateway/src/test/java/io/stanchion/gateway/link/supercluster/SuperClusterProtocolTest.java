@@ -248,6 +248,25 @@ class SuperClusterProtocolTest {
     }
 
     @Test
+    void shouldSendTheLoginOfAChangedUrlToNoAddressThatTheFormerServerHasNamed() throws Exception {
+        ServerSocket first = listen();
+        ServerSocket second = listen();
+        TestNode node = named("near")
+                .dialling("far", "nats://u:old@127.0.0.1:" + first.getLocalPort())
+                .start(resources);
+        ScriptedServer far = accept(first, info("far"), info("far", second.getLocalPort()));
+        far.sync();
+
+        node.reload(node.settings().dialling("far", "nats://u:changed@127.0.0.1:" + LoopbackPorts.free(1)));
+        far.say(info("far", second.getLocalPort()));
+        far.sync();
+        first.close();
+        far.close();
+
+        assertThat(accept(second, info("far")).read()).startsWith("CONNECT").doesNotContain("changed");
+    }
+
+    @Test
     void shouldLimitTheClustersThatOthersMakeItDial() throws Exception {
         ServerSocket farPort = listen();
         ServerSocket silent =
