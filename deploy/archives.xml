@@ -17,7 +17,9 @@
     </zip>
     <basename property="ratis.name" file="${org.apache.ratis:ratis-thirdparty-misc:jar}"/>
     <zip destfile="${trimmed}/${ratis.name}">
-      <zipfileset src="${org.apache.ratis:ratis-thirdparty-misc:jar}" excludes="META-INF/native/*tcnative*"/>
+      <!-- Only Ratis' own gRPC transport uses these, and the nodes have another one. -->
+      <zipfileset src="${org.apache.ratis:ratis-thirdparty-misc:jar}"
+                  excludes="META-INF/native/*tcnative*, META-INF/services/*.io.grpc.*, org/apache/ratis/thirdparty/io/grpc/**"/>
     </zip>
   </target>
 
