@@ -23,11 +23,34 @@ public record ReplicatedSettings(
         boolean replaceDurable,
         boolean ackWaitMillis,
         long maxMemoryBytes,
-        boolean partitioning) {
+        boolean partitioning,
+        JetStreamLimits jetStream) {
 
     /** The settings before the first leader has proposed its own. */
     public static final ReplicatedSettings NONE =
             new ReplicatedSettings(0, ChannelLimits.NONE, new TreeMap<>(), 0, false, false, 0, false);
+
+    /** Without JetStream. */
+    public ReplicatedSettings(
+            long maxChannels,
+            ChannelLimits defaultLimits,
+            TreeMap<ChannelPattern, ChannelLimits> limitsByPattern,
+            int heartbeatFailCount,
+            boolean replaceDurable,
+            boolean ackWaitMillis,
+            long maxMemoryBytes,
+            boolean partitioning) {
+        this(
+                maxChannels,
+                defaultLimits,
+                limitsByPattern,
+                heartbeatFailCount,
+                replaceDurable,
+                ackWaitMillis,
+                maxMemoryBytes,
+                partitioning,
+                JetStreamLimits.OFF);
+    }
 
     public static ReplicatedSettings from(SettingsProto proto) {
         TreeMap<ChannelPattern, ChannelLimits> special = new TreeMap<>();
@@ -46,7 +69,8 @@ public record ReplicatedSettings(
                 proto.getReplaceDurable(),
                 proto.getAckWaitMillis(),
                 proto.getMaxMemoryBytes(),
-                proto.getPartitioning());
+                proto.getPartitioning(),
+                proto.hasJetstream() ? new JetStreamLimits(proto.getJetstream()) : JetStreamLimits.OFF);
     }
 
     public SettingsProto toProto() {
@@ -63,6 +87,9 @@ public record ReplicatedSettings(
                 .setMaxMemoryBytes(maxMemoryBytes)
                 .setPartitioning(partitioning);
         limitsByPattern.forEach((pattern, limits) -> proto.addChannelLimits(limits.toProto(pattern)));
+        if (!jetStream.equals(JetStreamLimits.OFF)) {
+            proto.setJetstream(jetStream.settings());
+        }
         return proto.build();
     }
 

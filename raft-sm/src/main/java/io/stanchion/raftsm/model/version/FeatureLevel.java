@@ -20,11 +20,14 @@ public final class FeatureLevel {
     /** Links to other NATS servers: their fields in the log, and the origin of interest and messages in the mesh. A node has no link below it. */
     public static final int LINKS = 2;
 
+    /** JetStream: its settings and commands in the log, its rows in the store, and its frames in the mesh. */
+    public static final int JETSTREAM = 3;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
     private static List<String> versions() {
-        return List.of("0.1.0", "0.1.0 with links");
+        return List.of("0.1.0", "0.1.0 with links", "0.1.0 with JetStream");
     }
 
     /** The level that a command needs, if it is not the first one. */
