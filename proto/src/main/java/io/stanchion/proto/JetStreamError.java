@@ -1,0 +1,189 @@
+package io.stanchion.proto;
+
+import io.stanchion.proto.jetstream.ApiError;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The errors of the JetStream API, with the codes and texts of nats-server: clients compare both.
+ *
+ * <p>Some codes have several texts, which a variant number tells apart. Code and variant are stored in replies, so they never change.
+ */
+public enum JetStreamError {
+    // General
+    ACCOUNT_RESOURCES_EXCEEDED(10002, 0, 400, "resource limits exceeded for account"),
+    BAD_REQUEST(10003, 0, 400, "bad request"),
+    NOT_SUPPORTED(10003, 1, 400, "{} is not supported by this server"),
+    NO_PEERS(10005, 0, 400, "no suitable peers for placement"),
+    UNKNOWN_PREFERRED_SERVER(10005, 1, 400, "preferred server {} not known"),
+    UNAVAILABLE(10008, 0, 503, "JetStream system temporarily unavailable"),
+    CLUSTER_REQUIRED(10010, 0, 503, "JetStream clustering support required"),
+    INSUFFICIENT_RESOURCES(10023, 0, 503, "insufficient resources"),
+    INVALID_JSON(10025, 0, 400, "invalid JSON: {}"),
+    NOT_SUPPORTED_IN_CLUSTER(10036, 0, 503, "not currently supported in clustered mode"),
+    EMPTY_REQUEST_EXPECTED(10038, 0, 400, "expected an empty request payload"),
+    NOT_ENABLED_FOR_ACCOUNT(10039, 0, 503, "JetStream not enabled for account"),
+    NOT_ENABLED(10076, 0, 503, "JetStream not enabled"),
+    TOO_MANY_REQUESTS(10167, 0, 429, "too many requests"),
+    API_LEVEL_REQUIRED(10185, 0, 412, "JetStream minimum api level required"),
+
+    // Streams
+    TOO_MANY_STREAMS(10027, 0, 400, "maximum number of streams reached"),
+    INSUFFICIENT_MEMORY(10028, 0, 500, "insufficient memory resources available"),
+    INSUFFICIENT_STORAGE(10047, 0, 500, "insufficient storage resources available"),
+    STREAM_DELETE_FAILED(10050, 0, 500, "{}"),
+    INVALID_CONFIG(10052, 0, 500, "{}"),
+    STORAGE_NOT_UPDATABLE(10052, 1, 500, "stream configuration update can not change storage type"),
+    RETENTION_NOT_UPDATABLE(
+            10052, 2, 500, "stream configuration update can not change retention policy to/from workqueue"),
+    CANNOT_UNSEAL(10052, 3, 500, "stream configuration update can not unseal a sealed stream"),
+    CANNOT_CANCEL_DENY_DELETE(10052, 4, 500, "stream configuration update can not cancel deny message deletes"),
+    CANNOT_CANCEL_DENY_PURGE(10052, 5, 500, "stream configuration update can not cancel deny purge"),
+    STREAM_NAME_MISMATCH(10056, 0, 400, "stream name in subject does not match request"),
+    STREAM_NAME_IN_USE(10058, 0, 400, "stream name already in use with a different configuration"),
+    STREAM_NOT_FOUND(10059, 0, 404, "stream not found"),
+    SUBJECTS_OVERLAP(10065, 0, 400, "subjects overlap with an existing stream"),
+    LIMITS_VIOLATE_CONSUMERS(10069, 0, 500, "change to limits violates consumers: {}"),
+    REPLICAS_NOT_SUPPORTED(10074, 0, 500, "replicas > 1 not supported in non-clustered mode"),
+    STREAM_SEALED(10109, 0, 400, "invalid operation on sealed stream"),
+    PURGE_NOT_PERMITTED(10110, 0, 500, "stream purge not permitted"),
+    MAX_BYTES_REQUIRED(10113, 0, 400, "account requires a stream config to have max bytes set"),
+    MAX_STREAM_BYTES_EXCEEDED(10122, 0, 400, "stream max bytes exceeds account limit max stream bytes"),
+    STREAM_NAME_HAS_PATH_SEPARATORS(10128, 0, 400, "Stream name can not contain path separators"),
+    NEGATIVE_REPLICAS(10133, 0, 400, "replicas count cannot be negative"),
+
+    // Messages
+    NO_MESSAGE_FOUND(10037, 0, 404, "no message found"),
+    SEQUENCE_NOT_FOUND(10043, 0, 400, "sequence {} not found"),
+    MESSAGE_TOO_LARGE(10054, 0, 400, "message size exceeds maximum allowed"),
+    DELETE_NO_MESSAGE(10057, 0, 500, "no message found"),
+    DELETE_PAST_END(10057, 1, 500, "stream store EOF"),
+    DELETE_NOT_PERMITTED(10057, 2, 500, "message delete not permitted"),
+    WRONG_STREAM(10060, 0, 400, "expected stream does not match"),
+    WRONG_LAST_MESSAGE_ID(10070, 0, 400, "wrong last msg ID: {}"),
+    WRONG_LAST_SEQUENCE(10071, 0, 400, "wrong last sequence: {}"),
+    STORE_FAILED(10077, 0, 503, "{}"),
+    MAX_MESSAGES_EXCEEDED(10077, 1, 503, "maximum messages exceeded"),
+    MAX_BYTES_EXCEEDED(10077, 2, 503, "maximum bytes exceeded"),
+    MAX_MESSAGES_PER_SUBJECT_EXCEEDED(10077, 3, 503, "maximum messages per subject exceeded"),
+    HEADERS_TOO_LARGE(10097, 0, 400, "header size exceeds maximum allowed of 64k"),
+    ROLLUP_NOT_PERMITTED(10111, 0, 500, "rollup not permitted"),
+    ROLLUP_INVALID(10111, 1, 500, "rollup value invalid: {}"),
+    MESSAGE_TTL_DISABLED(10166, 0, 400, "per-message TTL is disabled"),
+    COUNTERS_DISABLED(10168, 0, 400, "message counters is disabled"),
+    ATOMIC_PUBLISH_DISABLED(10174, 0, 400, "atomic publish is disabled"),
+    SCHEDULES_DISABLED(10188, 0, 400, "message schedules is disabled"),
+    SUBJECT_SEQUENCE_MISSING(10193, 0, 400, "missing sequence for expected last sequence per subject"),
+
+    // Consumers
+    CONSUMER_CREATE_FAILED(10012, 0, 500, "{}"),
+    CONSUMER_FIELD_NOT_UPDATABLE(10012, 1, 500, "{} can not be updated"),
+    PULL_TO_PUSH(10012, 2, 500, "can not update pull consumer to push based"),
+    PUSH_TO_PULL(10012, 3, 500, "can not update push consumer to pull based"),
+    CONSUMER_NAME_IN_USE(10013, 0, 400, "consumer name already in use"),
+    CONSUMER_NOT_FOUND(10014, 0, 404, "consumer not found"),
+    DURABLE_NAME_MISMATCH(10017, 0, 400, "consumer name in subject does not match durable name in request"),
+    DURABLE_NAME_NOT_SET(10018, 0, 400, "consumer expected to be durable but a durable name was not set"),
+    EPHEMERAL_WITH_DURABLE_NAME(
+            10020, 0, 400, "consumer expected to be ephemeral but a durable name was set in request"),
+    TOO_MANY_CONSUMERS(10026, 0, 400, "maximum consumers limit reached"),
+    CONSUMER_CONFIG_REQUIRED(10078, 0, 400, "consumer config required"),
+    DELIVER_SUBJECT_HAS_WILDCARDS(10079, 0, 400, "consumer deliver subject has wildcards"),
+    PUSH_WITH_MAX_WAITING(10080, 0, 400, "consumer in push mode can not set max waiting"),
+    DELIVER_SUBJECT_CYCLE(10081, 0, 400, "consumer deliver subject forms a cycle"),
+    MAX_ACK_PENDING_WITHOUT_ACKS(10082, 0, 400, "consumer requires ack policy for max ack pending"),
+    HEARTBEAT_TOO_SHORT(10083, 0, 400, "consumer idle heartbeat needs to be >= 100ms"),
+    WORKQUEUE_PULL_REQUIRES_ACK(
+            10084, 0, 400, "consumer in pull mode requires explicit ack policy on workqueue stream"),
+    PULL_WITH_RATE_LIMIT(10086, 0, 400, "consumer in pull mode can not have rate limit set"),
+    NEGATIVE_MAX_WAITING(10087, 0, 400, "consumer max waiting needs to be positive"),
+    PULL_WITH_HEARTBEAT(10088, 0, 400, "consumer idle heartbeat requires a push based consumer"),
+    PULL_WITH_FLOW_CONTROL(10089, 0, 400, "consumer flow control requires a push based consumer"),
+    INVALID_DELIVER_POLICY(10094, 0, 400, "{}"),
+    INVALID_SAMPLING(10095, 0, 400, "failed to parse consumer sampling configuration: {}"),
+    WORKQUEUE_REQUIRES_EXPLICIT_ACK(10098, 0, 400, "workqueue stream requires explicit ack"),
+    WORKQUEUE_MULTIPLE_UNFILTERED(10099, 0, 400, "multiple non-filtered consumers not allowed on workqueue stream"),
+    WORKQUEUE_FILTER_NOT_UNIQUE(10100, 0, 400, "filtered consumer not unique on workqueue stream"),
+    WORKQUEUE_REQUIRES_DELIVER_ALL(10101, 0, 400, "consumer must be deliver all on workqueue stream"),
+    CONSUMER_NAME_TOO_LONG(10102, 0, 400, "consumer name is too long, maximum allowed is {}"),
+    CONSUMER_STILL_ACTIVE(10105, 0, 400, "consumer already exists and is still active"),
+    CONSUMER_DESCRIPTION_TOO_LONG(10107, 0, 400, "consumer description is too long, maximum allowed is {}"),
+    FLOW_CONTROL_WITHOUT_HEARTBEAT(10108, 0, 400, "consumer with flow control also needs heartbeats"),
+    INVALID_DELIVER_SUBJECT(10112, 0, 400, "invalid push consumer deliver subject"),
+    NEGATIVE_MAX_BATCH(10114, 0, 400, "consumer max request batch needs to be > 0"),
+    MAX_EXPIRES_TOO_SHORT(10115, 0, 400, "consumer max request expires needs to be >= 1ms"),
+    BACKOFF_EXCEEDS_MAX_DELIVER(10116, 0, 400, "max deliver is required to be > length of backoff values"),
+    MAX_ACK_PENDING_EXCEEDED(10121, 0, 400, "consumer max ack pending exceeds system limit of {}"),
+    CONSUMER_REPLICAS_EXCEED_STREAM(10126, 0, 400, "consumer config replica count exceeds parent stream"),
+    CONSUMER_NAME_HAS_PATH_SEPARATORS(10127, 0, 400, "Consumer name can not contain path separators"),
+    FILTER_MISMATCH(10131, 0, 400, "Consumer create request did not match filtered subject from create subject"),
+    DURABLE_AND_NAME_DIFFER(10132, 0, 400, "Consumer Durable and Name have to be equal if both are provided"),
+    CONSUMER_REPLICAS_MUST_MATCH(
+            10134, 0, 400, "consumer config replicas must match interest retention stream's replicas"),
+    CONSUMER_METADATA_TOO_LARGE(10135, 0, 400, "consumer metadata exceeds maximum size of {}"),
+    BOTH_FILTER_FIELDS(10136, 0, 400, "consumer cannot have both FilterSubject and FilterSubjects specified"),
+    MULTIPLE_FILTERS_IN_SUBJECT(10137, 0, 400, "consumer with multiple subject filters cannot use subject based API"),
+    FILTERS_OVERLAP(10138, 0, 400, "consumer subject filters cannot overlap"),
+    EMPTY_FILTER(10139, 0, 400, "consumer filter in FilterSubjects cannot be empty"),
+    CONSUMER_EXISTS(10148, 0, 400, "consumer already exists"),
+    CONSUMER_DOES_NOT_EXIST(10149, 0, 400, "consumer does not exist"),
+    INACTIVE_THRESHOLD_EXCEEDED(10153, 0, 400, "consumer inactive threshold exceeds system limit of {}"),
+    NEGATIVE_ACK_WAIT(10183, 0, 400, "consumer ack wait needs to be positive"),
+    NEGATIVE_BACKOFF(10184, 0, 400, "consumer backoff needs to be positive");
+
+    private static final int VARIANTS_MAX = 100;
+    private static final Map<Integer, JetStreamError> BY_ID =
+            Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(JetStreamError::id, Function.identity()));
+
+    private final int code;
+    private final int variant;
+    private final int status;
+    private final String text;
+
+    JetStreamError(int code, int variant, int status, String text) {
+        this.code = code;
+        this.variant = variant;
+        this.status = status;
+        this.text = text;
+    }
+
+    /** The kind of an error. An error that only a later version knows counts as {@link #UNAVAILABLE}. */
+    public static JetStreamError of(ApiError error) {
+        return BY_ID.getOrDefault(error.getId(), UNAVAILABLE);
+    }
+
+    /** The field {@code description} of the API. */
+    public static String describe(ApiError error) {
+        return of(error).text.replace("{}", error.getArgument());
+    }
+
+    /** This error, if its text has no argument. */
+    public ApiError toProto() {
+        return ApiError.newBuilder().setId(id()).build();
+    }
+
+    public ApiError with(String argument) {
+        return ApiError.newBuilder().setId(id()).setArgument(argument).build();
+    }
+
+    /** This error with an unsigned number as its argument. */
+    public ApiError with(long argument) {
+        return with(Long.toUnsignedString(argument));
+    }
+
+    /** The field {@code err_code} of the API. */
+    public int code() {
+        return code;
+    }
+
+    /** The field {@code code} of the API, which resembles an HTTP status. */
+    public int status() {
+        return status;
+    }
+
+    private int id() {
+        return code * VARIANTS_MAX + variant;
+    }
+}
