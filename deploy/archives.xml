@@ -17,9 +17,11 @@
     </zip>
     <basename property="ratis.name" file="${org.apache.ratis:ratis-thirdparty-misc:jar}"/>
     <zip destfile="${trimmed}/${ratis.name}">
-      <!-- Only Ratis' own gRPC transport uses these, and the nodes have another one. -->
+      <!-- Only Ratis' own transports and its own metrics use these, and the nodes have others. -->
       <zipfileset src="${org.apache.ratis:ratis-thirdparty-misc:jar}"
-                  excludes="META-INF/native/*tcnative*, META-INF/services/*.io.grpc.*, org/apache/ratis/thirdparty/io/grpc/**"/>
+                  excludes="META-INF/native/*tcnative*, META-INF/services/*.io.grpc.*, **/io/grpc/**, **/io/netty/resolver/dns/**,
+                            **/codec/http/**, **/codec/http2/**, **/codec/spdy/**, **/codec/rtsp/**, **/codec/dns/**, **/codec/compression/**,
+                            **/com/google/gson/**, **/com/codahale/**"/>
     </zip>
   </target>
 
