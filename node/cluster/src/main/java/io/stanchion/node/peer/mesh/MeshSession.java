@@ -19,15 +19,17 @@ import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.MeshReply;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The stream of a peer to this node. gRPC calls it from one thread at a time, in order. Messages go directly to the router. */
 public final class MeshSession implements StreamObserver<MeshFrame> {
     /**
      * gRPC closes a connection on which the caller has read nothing for ten seconds, unless its PING is answered quickly. Under load that PING
-     * waits behind megabytes of messages. So this node answers after this many messages.
+     * waits behind megabytes of messages. So this node answers at this interval while it reads frames.
      */
-    static final int MESSAGES_PER_KEEP_ALIVE = 4096;
+    static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final MeshReply STILL_READING =
             MeshReply.newBuilder().setKeepAlive(KeepAlive.getDefaultInstance()).build();
@@ -35,14 +37,18 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
     private final PeerMesh mesh;
     private final StreamObserver<MeshReply> answers;
     private final IncomingLargeMessages large;
+    private final LongSupplier nanoTime;
     private @Nullable MeshLink caller;
-    private int unansweredMessages;
+    private long keptAliveNanos;
     private volatile long process;
 
     /** Guarded by {@link #answers}, which other threads use when memory for a large message has become free. */
     private boolean isAnswering = true;
 
-    public MeshSession(PeerMesh mesh, StreamObserver<MeshReply> answers) {
+    /** @param nanoTime a monotonic clock, as System.nanoTime */
+    public MeshSession(PeerMesh mesh, StreamObserver<MeshReply> answers, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.keptAliveNanos = nanoTime.getAsLong();
         this.mesh = mesh;
         this.answers = answers;
         this.large = new IncomingLargeMessages(mesh.largeMessages(), this::answer);
@@ -76,6 +82,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
         } else if (known != null) {
             known.onHeard();
             onFrame(known, frame);
+            keepAlive();
         }
     }
 
@@ -124,7 +131,6 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
                         }
                     }
                 }
-                keepAlive(frame.getRouted().getMessagesCount());
             }
             case LARGE_OFFER -> large.onOffer(frame.getLargeOffer());
             case LARGE_CHUNK ->
@@ -140,10 +146,10 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
         }
     }
 
-    private void keepAlive(int messages) {
-        unansweredMessages += messages;
-        if (unansweredMessages >= MESSAGES_PER_KEEP_ALIVE) {
-            unansweredMessages = 0;
+    private void keepAlive() {
+        long now = nanoTime.getAsLong();
+        if (now - keptAliveNanos >= KEEP_ALIVE_NANOS) {
+            keptAliveNanos = now;
             answer(STILL_READING);
         }
     }

@@ -156,7 +156,7 @@ public final class PeerServer implements AutoCloseable {
     private final class Service extends PeerGrpc.PeerImplBase {
         @Override
         public StreamObserver<MeshFrame> mesh(StreamObserver<MeshReply> answers) {
-            return new MeshSession(mesh, answers);
+            return new MeshSession(mesh, answers, System::nanoTime);
         }
 
         @Override

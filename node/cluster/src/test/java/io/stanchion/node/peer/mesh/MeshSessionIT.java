@@ -45,6 +45,8 @@ class MeshSessionIT {
             Meshes.hearing(addresses -> urls.add(addresses.nats())),
             1 << 20);
 
+    private long nowNanos;
+
     @BeforeEach
     void start() {
         mesh.setPeers(peers);
@@ -69,11 +71,12 @@ class MeshSessionIT {
     }
 
     @Test
-    void shouldShowAPeerThatSendsManyMessagesThatItStillReads() {
+    void shouldShowAPeerThatItStillReadsHoweverFewTheMessagesAre() {
         UnknownPeer peer = new UnknownPeer();
         peer.say(hello(MeshNode.CLUSTER, "b"));
 
-        for (int i = 0; i < 2 * MeshSession.MESSAGES_PER_KEEP_ALIVE + 1; i++) {
+        for (int i = 0; i < 5; i++) {
+            nowNanos += MeshSession.KEEP_ALIVE_NANOS / 2;
             peer.say(routed("orders", ""));
         }
 
@@ -243,7 +246,7 @@ class MeshSessionIT {
 
     /** One who calls. */
     private final class UnknownPeer implements StreamObserver<MeshReply> {
-        private final MeshSession session = new MeshSession(mesh, this);
+        private final MeshSession session = new MeshSession(mesh, this, () -> nowNanos);
         private String refusal = "";
         private int welcomes;
         private int keepAlives;
