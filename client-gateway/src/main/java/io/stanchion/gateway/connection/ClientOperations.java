@@ -180,7 +180,7 @@ final class ClientOperations implements NatsSink {
 
     /** Acks never wait, because they do not go through the log. A large message has waited for its memory already. */
     private boolean mustWaitForService(SubjectMatch match, PublishFrame frame) {
-        return match.reachesService()
+        return match.reachesLog()
                 && gateway.isSaturated()
                 && !authorizer.router().streaming().isAck(match.subject())
                 && !frame.isLarge()

@@ -176,8 +176,12 @@ final class ClientSubscription implements Subscriber {
     }
 
     private boolean isForged(Message message) {
-        if (message.recipient() != null || message.term() != null) {
+        Recipient recipient = message.recipient();
+        if (recipient == null ? message.term() != null : recipient.isOfStreaming()) {
             return false;
+        }
+        if (recipient != null && !isReserved && authorizer.login().isSameUser(recipient.login())) {
+            return false; // JetStream answers this user's own request
         }
         return isReserved || (mayBeStreaming && !isExpected(message));
     }
@@ -199,7 +203,10 @@ final class ClientSubscription implements Subscriber {
 
     /** A reconnected client does not register its inboxes again, so the first message of the streaming service reserves them. */
     private void reserveFor(@Nullable Recipient recipient) {
-        if (recipient != null && !isReserved && authorizer.login().isSameUser(recipient.login())) {
+        if (recipient != null
+                && recipient.isOfStreaming()
+                && !isReserved
+                && authorizer.login().isSameUser(recipient.login())) {
             reserve();
         }
     }

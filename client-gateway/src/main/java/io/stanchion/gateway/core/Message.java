@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     duplicate.
  * @param term the term of the leader that delivers the message to a streaming subscriber; null for every other message
  * @param sender the client that has published the message; null if a service of the cluster published it
- * @param recipient the user for whom the streaming service sends the message; null for every other message
+ * @param recipient the user for whom the streaming service or JetStream sends the message; null for every other message
  */
 public record Message(
         Subject subject,
@@ -43,6 +43,16 @@ public record Message(
     /** A message that a leader delivers to a streaming subscriber. */
     public Message(Subject subject, @Nullable Subject reply, int headerBytes, ByteBuf content, @Nullable Term term) {
         this(subject, reply, headerBytes, content, term, null);
+    }
+
+    /** Whether the streaming service sends this message to a user. */
+    public boolean isForStreamingUser() {
+        return recipient != null && recipient.isOfStreaming();
+    }
+
+    /** Whether only some users may receive this message. */
+    public boolean isPrivate() {
+        return recipient != null && recipient.isPrivate();
     }
 
     /** The same message with other subjects. It shares the content. */

@@ -11,6 +11,8 @@ public enum Scope {
     SERVICE,
     /** Like {@link #SERVICE}, for other services of this node. Channel permissions grant no access to them. */
     NODE,
+    /** Like {@link #NODE}, for the subjects of a JetStream stream. Their publishers are paused while the log is saturated. */
+    STREAM,
     /** Like {@link #NODE}, for the services that an account imports. Requests from routes and from other clusters do not reach them. */
     IMPORT
 }

@@ -142,7 +142,7 @@ public final class ClientAuthorizer {
         if (reply == null || permissions.areAll() || permissions.publish().permits(reply)) {
             return;
         }
-        boolean isHeartbeat = message.recipient() != null && permissions.channels() != null;
+        boolean isHeartbeat = message.isForStreamingUser() && permissions.channels() != null;
         int answersMax = isHeartbeat ? 1 : permissions.responsesMax();
         long millis = isHeartbeat ? HEARTBEAT_ANSWER_MILLIS : permissions.responseMillis();
         if (answersMax != 0 && reply.length() <= REMEMBERED_LENGTH_MAX) {
@@ -211,7 +211,7 @@ public final class ClientAuthorizer {
      */
     public @Nullable Predicate<Message> filter(Subject pattern, @Nullable Subject group) {
         if (isForStreamingOnly(pattern, group)) {
-            return message -> message.recipient() != null;
+            return Message::isForStreamingUser;
         }
         SubjectRules rules = permissions.subscribe();
         return rules.deny().isEmpty() || pattern.isLiteral()

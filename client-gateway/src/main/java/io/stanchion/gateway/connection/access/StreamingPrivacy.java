@@ -27,20 +27,20 @@ public record StreamingPrivacy(Login login, Permissions permissions, Router rout
             return !login.isRestricted() || !isTrafficOfOthers(message);
         }
         if (!login.isRestricted()) {
-            return receivesFor(recipient) || isMonitoring(pattern, message.subject());
+            return recipient.includes(login) || isMonitoring(pattern, message.subject());
         }
-        return receivesFor(recipient)
+        return recipient.includes(login)
                 && (!recipient.isOfDelivery() || router.streaming().allowsDelivery(permissions, recipient));
     }
 
-    private boolean receivesFor(Recipient recipient) {
-        return login.sharesInboxesWith(recipient.login());
-    }
-
-    /** Whether this user accepts any plain message of that sender in its inboxes. */
+    /** Whether this user accepts any plain message of that sender in its inboxes. JetStream sends on behalf of its recipient. */
     boolean trustsSenderOf(Message message) {
         Sender sender = message.sender();
-        return login.sharesInboxesWith(sender == null ? Login.ANONYMOUS : sender.login());
+        if (sender != null) {
+            return login.sharesInboxesWith(sender.login());
+        }
+        Recipient requester = message.recipient();
+        return login.sharesInboxesWith(requester == null ? Login.ANONYMOUS : requester.login());
     }
 
     /** Whether this user has streaming inboxes with this prefix, on any connection. Channel permissions say so before the first session. */

@@ -53,7 +53,7 @@ final class ImportedStream {
      */
     boolean exports(Message message) {
         return !(message.sender() instanceof ImportedService.Requester)
-                && message.recipient() == null
+                && !message.isPrivate()
                 && !exporter.streaming().isRequest(message.subject());
     }
 
@@ -76,7 +76,7 @@ final class ImportedStream {
 
         @Override
         public void deliver(MessagePage page) {
-            if (page.recipient() == null) {
+            if (page.recipient() == null || !page.recipient().isPrivate()) {
                 subscriber.deliver(page.withSubject(definition.mapping().apply(page.subject())));
             }
         }

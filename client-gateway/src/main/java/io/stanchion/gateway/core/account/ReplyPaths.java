@@ -9,6 +9,8 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChargedMap;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
@@ -113,7 +115,7 @@ final class ReplyPaths implements AutoCloseable {
     }
 
     private boolean bringBack(Message answer) {
-        if (answer.recipient() != null) {
+        if (answer.isPrivate()) {
             return false; // a streaming client has named this subject as its inbox
         }
         boolean isLast = rules.isSingle() || answer.content().readableBytes() == 0;
@@ -131,8 +133,9 @@ final class ReplyPaths implements AutoCloseable {
         }
         Subject reply = answer.reply();
         Subject back = reply == null || opposite == null ? null : opposite.open(reply);
-        return here.publish(
-                new Message(path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender));
+        Recipient recipient = answer.recipient() == null ? null : Recipient.ofJetStream(Login.FOREIGN, false);
+        return here.publish(new Message(
+                path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient));
     }
 
     private @Nullable Path take(Subject crossing, boolean isLast) {

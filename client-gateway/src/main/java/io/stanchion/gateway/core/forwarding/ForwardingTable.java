@@ -56,7 +56,7 @@ public final class ForwardingTable {
     public static boolean allows(Hop message, Scope subscription) {
         return switch (subscription) {
             case CLUSTER -> true;
-            case SERVICE, NODE -> message != MESH;
+            case SERVICE, NODE, STREAM -> message != MESH;
             case IMPORT -> message == LOCAL || message == LEAF || message == HUB;
         };
     }

@@ -95,7 +95,7 @@ public final class LinkInterest {
 
     /** @param recipient null for a message that every subscriber receives */
     public boolean receivesFor(@Nullable Recipient recipient) {
-        return recipient == null || login.sharesInboxesWith(recipient.login());
+        return recipient == null || recipient.includes(login);
     }
 
     /** The same object until the connection to the next hop is replaced; null while there is none. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * subscribe copied the whole list, an event loop would be busy for minutes.
  */
 final class LocalInterestList {
-    static final LocalInterestList EMPTY = new LocalInterestList(new LocalInterest[0][], 0, 0, 0);
+    static final LocalInterestList EMPTY = new LocalInterestList(new LocalInterest[0][], 0, 0, 0, 0);
 
     static final int CHUNK_LENGTH = 256;
 
@@ -25,11 +25,15 @@ final class LocalInterestList {
     /** The number of subscriptions with any scope but {@link Scope#CLUSTER}. */
     private final int nodeOnly;
 
-    private LocalInterestList(LocalInterest[][] chunks, int size, int services, int nodeOnly) {
+    /** The number of subscriptions with {@link Scope#STREAM}. */
+    private final int streams;
+
+    private LocalInterestList(LocalInterest[][] chunks, int size, int services, int nodeOnly, int streams) {
         this.chunks = chunks;
         this.size = size;
         this.services = services;
         this.nodeOnly = nodeOnly;
+        this.streams = streams;
     }
 
     /** None of them is empty. */
@@ -44,6 +48,10 @@ final class LocalInterestList {
     /** Whether a service of this node is among the subscribers. */
     boolean hasService() {
         return services > 0;
+    }
+
+    boolean hasStream() {
+        return streams > 0;
     }
 
     /** The number of subscriptions with a wanted scope. */
@@ -101,7 +109,8 @@ final class LocalInterestList {
                 changed,
                 size + by,
                 services + (scope == Scope.SERVICE ? by : 0),
-                nodeOnly + (scope == Scope.CLUSTER ? 0 : by));
+                nodeOnly + (scope == Scope.CLUSTER ? 0 : by),
+                streams + (scope == Scope.STREAM ? by : 0));
     }
 
     LocalInterestList and(LocalInterestList others) {
@@ -112,7 +121,8 @@ final class LocalInterestList {
                 CopyOnWriteArrays.joined(chunks, others.chunks),
                 size + others.size,
                 services + others.services,
-                nodeOnly + others.nodeOnly);
+                nodeOnly + others.nodeOnly,
+                streams + others.streams);
     }
 
     /** The first subscriber that gets messages for this recipient, or the first of all without one; null if there is none. */
@@ -120,7 +130,7 @@ final class LocalInterestList {
     LocalInterest firstFor(@Nullable Recipient recipient) {
         for (LocalInterest[] chunk : chunks()) {
             for (LocalInterest local : chunk) {
-                if (recipient == null || local.subscriber().login().sharesInboxesWith(recipient.login())) {
+                if (recipient == null || recipient.includes(local.subscriber().login())) {
                     return local;
                 }
             }

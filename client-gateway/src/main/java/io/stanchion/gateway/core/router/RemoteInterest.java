@@ -23,6 +23,6 @@ record RemoteInterest(Peer peer, @Nullable Subject queueGroup, Login login, int 
 
     /** @param recipient null for a message that every subscriber receives */
     boolean receivesFor(@Nullable Recipient recipient) {
-        return recipient == null || login.sharesInboxesWith(recipient.login());
+        return recipient == null || recipient.includes(login);
     }
 }

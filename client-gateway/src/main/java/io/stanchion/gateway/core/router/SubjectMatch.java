@@ -14,6 +14,7 @@ public final class SubjectMatch {
     private final long fingerprint;
     private WeakReference<Interests> interests;
     private boolean reachesService;
+    private boolean reachesLog;
     private long generation;
 
     SubjectMatch(Router router, Subject subject, long fingerprint) {
@@ -30,6 +31,11 @@ public final class SubjectMatch {
     /** Whether this node's own service will see the message. */
     public boolean reachesService() {
         return reachesService;
+    }
+
+    /** Whether the streaming service or a stream will see the message. */
+    public boolean reachesLog() {
+        return reachesLog;
     }
 
     Interests interests() {
@@ -58,6 +64,7 @@ public final class SubjectMatch {
         Interests found = trie.match(subject);
         interests = new WeakReference<>(found);
         reachesService = found.hasService();
+        reachesLog = reachesService || found.plain().hasStream();
         generation = trie.generation();
         return found;
     }

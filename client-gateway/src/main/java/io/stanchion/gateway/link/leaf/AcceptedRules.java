@@ -168,7 +168,7 @@ final class AcceptedRules implements LeafRules {
     }
 
     private boolean isStreaming(Message message) {
-        return message.recipient() != null && permissions.channels() != null;
+        return message.isForStreamingUser() && permissions.channels() != null;
     }
 
     /** Any thread: permits the answer to a message that is sent to the spoke. The task is queued on the event loop before the message is. */
