@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where and as whom the gateway listens.
@@ -19,6 +20,7 @@ import io.stanchion.gateway.security.tls.TlsSettings;
  * @param authenticator who may connect
  * @param tls how clients connect with TLS
  * @param webSocket the port for clients with WebSockets
+ * @param jetStreamDomain null if JetStream is off; empty if it has no domain
  */
 public record GatewayConfig(
         String host,
@@ -33,7 +35,8 @@ public record GatewayConfig(
         ConnectionLimits limits,
         Authenticator authenticator,
         TlsSettings tls,
-        WebSocketConfig webSocket) {
+        WebSocketConfig webSocket,
+        @Nullable String jetStreamDomain) {
     public static final int CONNECTIONS_MAX = 65_536;
 
     public static GatewayConfig defaults() {
@@ -50,7 +53,8 @@ public record GatewayConfig(
                 ConnectionLimits.defaults(),
                 Authenticator.OPEN,
                 TlsSettings.OFF,
-                WebSocketConfig.OFF);
+                WebSocketConfig.OFF,
+                null);
     }
 
     /** Who may connect with WebSockets. */
@@ -84,6 +88,7 @@ public record GatewayConfig(
         private Authenticator authenticator;
         private TlsSettings tls;
         private WebSocketConfig webSocket;
+        private @Nullable String jetStreamDomain;
 
         private Builder(GatewayConfig from) {
             host = from.host;
@@ -99,6 +104,7 @@ public record GatewayConfig(
             authenticator = from.authenticator;
             tls = from.tls;
             webSocket = from.webSocket;
+            jetStreamDomain = from.jetStreamDomain;
         }
 
         public Builder address(String host, int port) {
@@ -153,6 +159,11 @@ public record GatewayConfig(
             return this;
         }
 
+        public Builder jetStream(@Nullable String domain) {
+            this.jetStreamDomain = domain;
+            return this;
+        }
+
         public GatewayConfig build() {
             return new GatewayConfig(
                     host,
@@ -167,7 +178,8 @@ public record GatewayConfig(
                     limits,
                     authenticator,
                     tls,
-                    webSocket);
+                    webSocket,
+                    jetStreamDomain);
         }
     }
 }

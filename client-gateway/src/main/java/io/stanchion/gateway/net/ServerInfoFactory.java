@@ -61,6 +61,7 @@ final class ServerInfoFactory {
                 config.clusterName(),
                 List.of(),
                 false,
-                requirements);
+                requirements,
+                config.jetStreamDomain());
     }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param connectUrls {@code host:port}, this server's own first; empty while no other node is known
  * @param lameDuck whether this server is about to stop, and asks its clients to connect to another
  * @param requirements what clients must do before they are served
+ * @param jetStreamDomain null if JetStream is off; empty if it has no domain
  */
 public record ServerInfo(
         String serverId,
@@ -28,7 +29,8 @@ public record ServerInfo(
         String cluster,
         List<String> connectUrls,
         boolean lameDuck,
-        Requirements requirements) {
+        Requirements requirements,
+        @Nullable String jetStreamDomain) {
     private static final JsonFactory JSON = new JsonFactory();
 
     /**
@@ -59,13 +61,24 @@ public record ServerInfo(
                 cluster,
                 List.copyOf(urls),
                 lameDuck,
-                requirements);
+                requirements,
+                jetStreamDomain);
     }
 
     /** A copy for a server that is about to stop. */
     public ServerInfo asLameDuck() {
         return new ServerInfo(
-                serverId, serverName, version, host, port, payloadMaxBytes, cluster, connectUrls, true, requirements);
+                serverId,
+                serverName,
+                version,
+                host,
+                port,
+                payloadMaxBytes,
+                cluster,
+                connectUrls,
+                true,
+                requirements,
+                jetStreamDomain);
     }
 
     /**
@@ -115,6 +128,12 @@ public record ServerInfo(
         json.writeStringField("host", host);
         json.writeNumberField("port", port);
         json.writeBooleanField("headers", true);
+        if (jetStreamDomain != null) {
+            json.writeBooleanField("jetstream", true);
+            if (!jetStreamDomain.isEmpty()) {
+                json.writeStringField("domain", jetStreamDomain);
+            }
+        }
     }
 
     private void writeRequirements(JsonGenerator json, String nonce) throws IOException {

@@ -37,7 +37,8 @@ final class EmbeddedClient implements AutoCloseable {
                         "",
                         List.of(),
                         false,
-                        ServerInfo.Requirements.NONE));
+                        ServerInfo.Requirements.NONE,
+                        null));
         port.setAuthenticator(authenticator);
         socket.freezeTime(); // before the connection starts its timers
         socket.pipeline().addLast(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));

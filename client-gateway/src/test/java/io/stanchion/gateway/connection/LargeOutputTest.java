@@ -39,7 +39,7 @@ class LargeOutputTest {
         ClientPort port = gateway.newPort(
                 ConnectionType.STANDARD,
                 new ServerInfo(
-                        "N", "n", "2", "", 1, MESSAGE_BYTES, "", List.of(), false, ServerInfo.Requirements.NONE));
+                        "N", "n", "2", "", 1, MESSAGE_BYTES, "", List.of(), false, ServerInfo.Requirements.NONE, null));
         socket.freezeTime();
         socket.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
             @Override

@@ -30,7 +30,7 @@ class MemoryGuardTest {
             new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, System::nanoTime);
     private final ClientPort port = gateway.newPort(
             ConnectionType.STANDARD,
-            new ServerInfo("N", "n", "2", "", 1, MEGABYTE, "", List.of(), false, ServerInfo.Requirements.NONE));
+            new ServerInfo("N", "n", "2", "", 1, MEGABYTE, "", List.of(), false, ServerInfo.Requirements.NONE, null));
 
     private final EmbeddedChannel small = withHalfAMessage(10);
     private final EmbeddedChannel large = withHalfAMessage(600_000);

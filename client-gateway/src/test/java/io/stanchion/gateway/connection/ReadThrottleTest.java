@@ -41,7 +41,7 @@ class ReadThrottleTest {
             accounts, ConnectionLimits.defaults(), 10_000, 0, () -> isSaturated, () -> true, System::nanoTime);
     private final ClientPort port = gateway.newPort(
             ConnectionType.STANDARD,
-            new ServerInfo("N", "n", "2", "", 1, MEGABYTE, "", List.of(), false, ServerInfo.Requirements.NONE));
+            new ServerInfo("N", "n", "2", "", 1, MEGABYTE, "", List.of(), false, ServerInfo.Requirements.NONE, null));
 
     @BeforeEach
     void serve() {

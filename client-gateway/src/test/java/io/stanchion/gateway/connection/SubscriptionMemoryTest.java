@@ -180,7 +180,7 @@ class SubscriptionMemoryTest {
                 new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, System::nanoTime);
         ClientPort port = gateway.newPort(
                 ConnectionType.STANDARD,
-                new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE));
+                new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE, null));
         EmbeddedChannel socket = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));
         ClientMemory shared = gateway.clientMemory();
 

@@ -177,7 +177,8 @@ final class TranscriptRunner {
                 "",
                 List.of(),
                 false,
-                ServerInfo.Requirements.NONE);
+                ServerInfo.Requirements.NONE,
+                null);
         GatewayState state =
                 new GatewayState(accounts, limits, connectionsMax, 0, () -> false, () -> true, () -> nanos);
         port = state.newPort(ConnectionType.STANDARD, info);

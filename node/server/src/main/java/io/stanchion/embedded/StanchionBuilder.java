@@ -74,6 +74,11 @@ public final class StanchionBuilder {
         return flag(DIRECTORY_FLAG, directory.toString());
     }
 
+    /** Enables JetStream, which is off by default. Its limits and domain go into the {@linkplain #config configuration text}. */
+    public StanchionBuilder jetStream() {
+        return flag("-js", "true");
+    }
+
     /**
      * Makes the node a member of a cluster. The default is a standalone node.
      *

@@ -5,6 +5,8 @@ import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.Nkey.Role;
 import io.stanchion.gateway.security.jwt.Jwt.Kind;
+import io.stanchion.proto.AccountLimits;
+import io.stanchion.proto.command.JetStreamAccountLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits the account-wide limits
  * @param externalUsers the users that bypass the auth callout service; empty without such a service
  * @param importsExports what the account exports and imports
+ * @param jetStream null if the account has no JetStream
  */
 public record AccountJwt(
         Jwt head,
@@ -30,7 +33,8 @@ public record AccountJwt(
         @Nullable Permissions defaults,
         Limits limits,
         List<String> externalUsers,
-        ImportsExports importsExports) {
+        ImportsExports importsExports,
+        @Nullable JetStreamAccountLimits jetStream) {
     private static final String ALL = "*";
     private static final String USER_SCOPE = "user_scope";
 
@@ -57,7 +61,29 @@ public record AccountJwt(
                 UserPermissions.read(content.object("default_permissions"), 0).permissions(),
                 Limits.read(content.object("limits")),
                 content.object("authorization").texts("auth_users"),
-                ImportsExports.read(content));
+                ImportsExports.read(content),
+                readJetStream(head.subject(), content.object("limits")));
+    }
+
+    /** An account has JetStream if it may store anything. Limits by tier are not read, because all streams are replicated alike. */
+    private static @Nullable JetStreamAccountLimits readJetStream(String account, ClaimFields fields)
+            throws JwtException {
+        long memory = fields.number("mem_storage", 0);
+        long storage = fields.number("disk_storage", 0);
+        if (memory == 0 && storage == 0) {
+            return null;
+        }
+        return JetStreamAccountLimits.newBuilder()
+                .setAccount(account)
+                .setMaxMemory(Math.max(AccountLimits.NO_LIMIT, memory))
+                .setMaxStorage(Math.max(AccountLimits.NO_LIMIT, storage))
+                .setMaxStreams(AccountLimits.positiveOrNone(fields.number("streams", 0)))
+                .setMaxConsumers(AccountLimits.positiveOrNone(fields.number("consumer", 0)))
+                .setMaxAckPending(AccountLimits.positiveOrNone(fields.number("max_ack_pending", 0)))
+                .setMemoryMaxStreamBytes(AccountLimits.positiveOrNone(fields.number("mem_max_stream_bytes", 0)))
+                .setStorageMaxStreamBytes(AccountLimits.positiveOrNone(fields.number("disk_max_stream_bytes", 0)))
+                .setMaxBytesRequired(fields.flag("max_bytes_required"))
+                .build();
     }
 
     private static Map<String, Optional<UserPermissions>> readSigningKeys(List<Object> elements) throws JwtException {

@@ -86,7 +86,7 @@ class SubscriptionCostTest {
                 new GatewayState(here, ConnectionLimits.defaults(), 1, 0, () -> false, () -> true, System::nanoTime);
         ClientPort port = gateway.newPort(
                 ConnectionType.STANDARD,
-                new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE));
+                new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE, null));
         EmbeddedChannel client = new EmbeddedChannel(new NatsSocketHandler(gateway, port, UpgradeRequest.UNKNOWN));
         send(client, "CONNECT {\"verbose\":false}");
         return client;

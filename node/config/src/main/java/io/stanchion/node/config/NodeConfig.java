@@ -24,6 +24,7 @@ public record NodeConfig(
         RunFiles files,
         LameDuck lameDuck,
         StreamingConfig streaming,
+        JetStreamConfig jetStream,
         ClusterConfig cluster,
         FaultToleranceConfig faultTolerance,
         Store store,

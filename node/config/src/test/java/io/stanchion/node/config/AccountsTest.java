@@ -185,7 +185,7 @@ class AccountsTest {
             accounts { A { users: [{ user: a }] } }                                   | a name and a password
             accounts { A { usrs: [] } }                                               | known are
             accounts { A { nkey: UABC } }                                             | begins with A
-            accounts { A { jetstream: enabled } }                                     | JetStream is not supported
+            accounts { A { jetstream: perhaps } }                                     | must be enabled, disabled
             accounts { A { users: [{ user: a, password: b }] } }, authorization { token: x } | beside the users of accounts
             accounts { A { users: [{ user: a, password: b }] } }, authorization { user: c, password: x } | beside the users of accounts
             accounts { A { users: [{ user: a, password: b }] } }, authorization { users: [{ user: a, password: x }] } | the name of a user in accounts

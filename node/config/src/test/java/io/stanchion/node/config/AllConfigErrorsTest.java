@@ -29,7 +29,7 @@ class AllConfigErrorsTest {
                         port: 99999
                         ping_interval: 5 parsecs
                         dri: data
-                        jetstream: true
+                        mqtt { port: 1883 }
                         max_payload: 1MB, max_pending: 1KB
                         lame_duck_grace_period: 10
                         streaming {
@@ -44,7 +44,7 @@ class AllConfigErrorsTest {
                         "1:7: port: must be a port",
                         "2:18: expected the end of",
                         "3:1: unknown field \"dri\";",
-                        "4:1: jetstream: JetStream",
+                        "4:1: mqtt: MQTT clients",
                         "5:32: max_pending: must",
                         "6:25: lame_duck_grace_period:",
                         "8:3: this key has no value;",

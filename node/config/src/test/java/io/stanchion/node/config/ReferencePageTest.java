@@ -36,6 +36,8 @@ class ReferencePageTest {
     private static final Map<String, Section> TABLES = Map.ofEntries(
             Map.entry("Top level", Section.TOP),
             Map.entry("`websocket`", Section.WEBSOCKET),
+            Map.entry("Keys of `jetstream`", Section.JETSTREAM),
+            Map.entry("Keys of `limits` in `jetstream`", Section.JETSTREAM_LIMITS),
             Map.entry("Keys of `leafnodes`", Section.LEAFNODES),
             Map.entry("Keys of `gateway`", Section.GATEWAY),
             Map.entry("Keys of `cluster` for routes", Section.ROUTES),

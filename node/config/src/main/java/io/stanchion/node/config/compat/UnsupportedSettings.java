@@ -21,14 +21,13 @@ public final class UnsupportedSettings {
     private static final String DATABASE = "no effect here: messages are in a database that needs no such tuning";
     private static final String ONE_LOG =
             "no effect here: nodes share one log, and it is cut by size; see raft_log_budget";
-    private static final String NO_JETSTREAM =
-            "JetStream is not supported; remove it, or run a nats-server beside this one";
 
     private static final List<UnsupportedSetting<?>> ALL = new ArrayList<>();
 
     static {
         server();
         security();
+        jetStream();
         otherProtocols();
         links();
         streaming();
@@ -120,15 +119,38 @@ public final class UnsupportedSettings {
                 asked("subjects are not mapped here; remove it, and let clients use the mapped subject"));
     }
 
-    private static void otherProtocols() {
+    private static void jetStream() {
+        ValueType<ConfigValue> any = ValueTypes.ANYTHING;
+        Section in = Section.JETSTREAM;
         refuse(
                 Section.TOP,
-                "jetstream",
-                ValueTypes.ANYTHING,
-                value -> FeaturePredicate.isTurnedOff(value) ? "" : NO_JETSTREAM); // an empty block turns it on
-        refuseFlag("js jetstream", ValueTypes.BOOL, on(NO_JETSTREAM));
-        refuse(Section.TOP, "store_dir", ValueTypes.TEXT, whenSet(NO_JETSTREAM), "sd", "store_dir");
-        refuse(Section.TOP, "default_js_domain", ValueTypes.ANYTHING, asked(NO_JETSTREAM));
+                "default_js_domain",
+                any,
+                asked("requests are not mapped to another domain; remove it, and name the domain in the clients"));
+        refuse(
+                in,
+                "key ek encryption_key prev_key prev_ek prev_encryption_key tpm",
+                any,
+                asked("one key encrypts all data here; remove it, and set encrypt in the block streaming"));
+        warn(in, "cipher", any, "no effect here: see encryption_cipher in the block streaming");
+        warn(in, "sync sync_interval", any, "no effect here: what is acknowledged is always forced to disk");
+        warn(in, "strict", ValueTypes.BOOL, on("no effect here: unknown fields of requests are ignored"));
+        warn(
+                in,
+                "max_buffered_size max_buffered_msgs request_queue_limit info_queue_limit",
+                any,
+                "no effect here: requests are limited by the memory that they take");
+        String oneGroup = "no effect here: all streams share one log, and every node stores them";
+        warn(
+                in,
+                "unique_tag extension_hint max_outstanding_catchup compress_ok meta_compact meta_compact_size meta_compact_sync",
+                any,
+                oneGroup);
+        warn(Section.JETSTREAM_LIMITS, "max_ha_assets", any, oneGroup);
+        warn(Section.JETSTREAM_LIMITS, "batch", any, "no effect here: atomic batches are not supported");
+    }
+
+    private static void otherProtocols() {
         refuse(
                 Section.TOP,
                 "mqtt",
@@ -254,10 +276,6 @@ public final class UnsupportedSettings {
         return value -> value ? "" : remark;
     }
 
-    private static Function<String, String> whenSet(String remark) {
-        return value -> value.isEmpty() ? "" : remark;
-    }
-
     /** @param idle the keys of a block that have no effect on their own */
     private static Function<ConfigValue, String> asked(String remark, String... idle) {
         return value -> FeaturePredicate.isOff(value, idle) ? "" : remark;
@@ -288,10 +306,6 @@ public final class UnsupportedSettings {
 
     private static <T> void warnFlag(String names, ValueType<T> type, String remark) {
         add(Section.TOP, "", type, false, always(remark), names.split(" "));
-    }
-
-    private static <T> void refuseFlag(String names, ValueType<T> type, Function<T, String> remark) {
-        add(Section.TOP, "", type, true, remark, names.split(" "));
     }
 
     private static <T> void add(

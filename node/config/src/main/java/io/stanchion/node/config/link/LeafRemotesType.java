@@ -28,7 +28,7 @@ public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
     /** The keys of nats-server without effect, with the reason. */
     private static final Map<String, String> IGNORED = new TreeMap<>(Map.of(
             "compression", "links are not compressed",
-            "jetstream_cluster_migrate js_cluster_migrate", "there is no JetStream",
+            "jetstream_cluster_migrate js_cluster_migrate", "streams do not move between nodes",
             "ws_compression ws_compress websocket_compression websocket_compress", "links do not use WebSockets",
             "ws_no_masking websocket_no_masking", "links do not use WebSockets"));
 

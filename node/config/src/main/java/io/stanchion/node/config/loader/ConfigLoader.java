@@ -10,6 +10,7 @@ import io.stanchion.node.config.io.OldServerStore;
 import io.stanchion.node.config.link.RouteSettings;
 import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.EncryptionSettings;
+import io.stanchion.node.config.settings.JetStreamBlock;
 import io.stanchion.node.config.settings.LoginSettings;
 import io.stanchion.node.config.settings.OperatorSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
@@ -102,7 +103,15 @@ public final class ConfigLoader {
         SettingValues values = new SettingValues();
         CommandLine.parse(defaults).applyTo(values, errors);
         ConfigParser.Files files = path -> path.equals(file) ? text : Files.readString(path);
+        String defaultDirectory = values.get(Settings.DIR);
         readFile(files, file.toString(), FileScope.BOTH, new SectionReader(values, errors), errors);
+        values.check(() -> {
+            if (values.isSet(JetStreamBlock.STORE_DIR)
+                    && JetStreamBlock.isOn(values)
+                    && values.get(Settings.DIR).equals(defaultDirectory)) {
+                values.forget(Settings.DIR);
+            }
+        });
         CommandLine.parse(overrides).applyTo(values, errors);
         return build(values, errors, List.of());
     }

@@ -25,6 +25,8 @@ public final class FlagHelp {
                 clustered cluster_node_id cluster_peers cluster_raft_logging cluster_allow_add_remove_node
             Streaming log:
                 SD SV io_batch_size
+            JetStream:
+                js sd
             NATS server elsewhere:
                 user pass auth secure tls_client_cert tls_client_key tls_client_cacert
             Server:

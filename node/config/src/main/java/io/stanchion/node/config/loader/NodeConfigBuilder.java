@@ -31,6 +31,7 @@ import io.stanchion.node.config.settings.ChannelSections;
 import io.stanchion.node.config.settings.ClusterSettings;
 import io.stanchion.node.config.settings.ExternalSettings;
 import io.stanchion.node.config.settings.FaultToleranceSettings;
+import io.stanchion.node.config.settings.JetStreamBlock;
 import io.stanchion.node.config.settings.LoginSettings;
 import io.stanchion.node.config.settings.PartitionSettings;
 import io.stanchion.node.config.settings.PeerSecuritySettings;
@@ -94,6 +95,7 @@ final class NodeConfigBuilder {
                 files(),
                 lameDuck(),
                 streaming(),
+                JetStreamBlock.build(values),
                 cluster(),
                 FaultToleranceSettings.build(values),
                 store(),
@@ -115,6 +117,10 @@ final class NodeConfigBuilder {
                 .authenticator(LoginSettings.build(values))
                 .tls(ServerTlsSettings.build(values))
                 .webSocket(WebSocketSettings.build(values))
+                .jetStream(
+                        JetStreamBlock.isOn(values)
+                                ? JetStreamBlock.build(values).settings().getDomain()
+                                : null)
                 .build();
     }
 
@@ -343,6 +349,14 @@ final class NodeConfigBuilder {
             addSection(Section.WEBSOCKET, "  ", lines);
             lines.add("}");
         }
+        if (JetStreamBlock.isOn(values)) {
+            lines.add("jetstream {");
+            addSection(Section.JETSTREAM, "  ", lines);
+            lines.add("  limits {");
+            addSection(Section.JETSTREAM_LIMITS, "    ", lines);
+            lines.add("  }");
+            lines.add("}");
+        }
         for (Section block : LinkSettings.blocksInUse(values)) {
             lines.add(block.path() + " {");
             addSection(block, "  ", lines);
@@ -389,6 +403,11 @@ final class NodeConfigBuilder {
     /** A setting that is split into two is shown as those two; an empty setting is omitted. */
     private boolean isShown(Setting<?> setting) {
         String shown = values.show(setting);
-        return !setting.names().isEmpty() && !setting.isHostAndPort() && !shown.isEmpty() && !shown.equals("\"\"");
+        boolean isPartOfDir = setting.equals(JetStreamBlock.STORE_DIR);
+        return !setting.names().isEmpty()
+                && !setting.isHostAndPort()
+                && !isPartOfDir
+                && !shown.isEmpty()
+                && !shown.equals("\"\"");
     }
 }

@@ -10,6 +10,7 @@ import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.PermissionsReader;
 import io.stanchion.node.config.settings.AccountSettings;
 import io.stanchion.node.config.settings.ClusterSettings;
+import io.stanchion.node.config.settings.JetStreamBlock;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingValues;
@@ -90,7 +91,9 @@ final class SectionReader {
         boolean isRoutes =
                 section == Section.TOP && key.equals(Section.ROUTES.path()) && RouteSettings.areAskedFor(entry.value());
         Section inner = isRoutes ? Section.ROUTES : Settings.blockIn(section, key);
-        Optional<Setting<?>> setting = Settings.byName(section, key);
+        boolean isStoreDir = section == Section.TOP
+                && key.equals(JetStreamBlock.STORE_DIR.name()); // also valid outside of its block
+        Optional<Setting<?>> setting = Settings.byName(isStoreDir ? Section.JETSTREAM : section, key);
         Optional<UnsupportedSetting<?>> unsupported = UnsupportedSettings.byName(section, key);
         if (entry.value() instanceof Unreadable) {
             setting.ifPresent(values::markUnusable);
@@ -120,13 +123,20 @@ final class SectionReader {
         if (entry.value() instanceof Block block) {
             if (inner == Section.CLUSTER) {
                 values.put(ClusterSettings.CLUSTERED, true, entry.location());
+            } else if (inner == Section.JETSTREAM) {
+                values.put(JetStreamBlock.ENABLED, true, entry.location());
             }
             read(inner, block.map());
+        } else if (inner == Section.JETSTREAM && FeaturePredicate.isOn(entry.value())) {
+            values.put(JetStreamBlock.ENABLED, true, entry.location());
         } else if (!FeaturePredicate.isOff(entry.value())) {
             errors.add(
                     entry.value().location(),
                     inner.path(),
-                    "must be a block in { }, not " + entry.value().describe());
+                    (inner == Section.JETSTREAM
+                                    ? "must be enabled, disabled or a block in { }, not "
+                                    : "must be a block in { }, not ")
+                            + entry.value().describe());
         }
     }
 

@@ -18,6 +18,7 @@ import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
+import io.stanchion.proto.command.JetStreamAccountLimits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,8 +37,9 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
             List<User> users,
             Limits limits,
             List<Export> exports,
-            @Nullable ConfigValue imports) {
-        static final Draft EMPTY = new Draft(List.of(), Limits.NONE, List.of(), null);
+            @Nullable ConfigValue imports,
+            @Nullable JetStreamAccountLimits jetStream) {
+        static final Draft EMPTY = new Draft(List.of(), Limits.NONE, List.of(), null, null);
     }
 
     @Override
@@ -98,10 +100,10 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
                 block,
                 "mappings maps",
                 "subjects are not mapped here; remove it, and let clients use the mapped subject");
-        refuse(block, "jetstream", "JetStream is not supported; remove it, or run a nats-server beside this one");
+        JetStreamAccountLimits jetStream = AccountJetStream.read(entry.key(), block.take("jetstream"), faults);
         refuse(block, "msg_trace trace_dest", "messages are not traced here; remove it");
         block.finish();
-        return new Draft(List.copyOf(users), limits, exports, imports);
+        return new Draft(List.copyOf(users), limits, exports, imports, jetStream);
     }
 
     private static void refuse(BlockReader block, String names, String reason) {
@@ -157,7 +159,7 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
         imports.checkCycles();
         List<ConfiguredAccount> accounts = new ArrayList<>();
         drafts.forEach((name, draft) -> accounts.add(new ConfiguredAccount(
-                name, draft.users, draft.exports, new AccountRules(draft.limits, imports.of(name)))));
+                name, draft.users, draft.exports, new AccountRules(draft.limits, imports.of(name)), draft.jetStream)));
         return new ConfiguredAccounts(List.copyOf(accounts));
     }
 

@@ -4,16 +4,27 @@ import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.AccountRules.Limits;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.type.ValueTypes;
+import io.stanchion.proto.command.JetStreamAccountLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The block {@code accounts}. */
 public record ConfiguredAccounts(List<ConfiguredAccount> accounts) {
-    /** One account. Each of its users carries the account name. */
-    public record ConfiguredAccount(String name, List<User> users, List<Export> exports, AccountRules rules) {
+    /**
+     * One account. Each of its users carries the account name.
+     *
+     * @param jetStream null if it has no JetStream
+     */
+    public record ConfiguredAccount(
+            String name,
+            List<User> users,
+            List<Export> exports,
+            AccountRules rules,
+            @Nullable JetStreamAccountLimits jetStream) {
         private String show() {
             List<String> parts = new ArrayList<>();
             parts.add("users: " + Authorization.showUsers(users));
@@ -27,6 +38,9 @@ public record ConfiguredAccounts(List<ConfiguredAccount> accounts) {
             String limits = show(rules.limits());
             if (!limits.isEmpty()) {
                 parts.add("limits: { " + limits + " }");
+            }
+            if (jetStream != null) {
+                parts.add("jetstream: " + AccountJetStream.show(jetStream));
             }
             return ValueTypes.TEXT.show(name) + ": { " + String.join(", ", parts) + " }";
         }

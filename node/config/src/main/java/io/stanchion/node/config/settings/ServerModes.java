@@ -53,8 +53,12 @@ public final class ServerModes {
     /** Sets the defaults that depend on the name of this program or on other values. */
     public void addDefaults() {
         values.check(() -> {
+            JetStreamBlock.chooseDirectory(values, errors);
             if (!values.isSet(Settings.STORE)) {
-                values.put(Settings.STORE, defaultStore(program), SourceLocation.unknown("store"));
+                values.put(
+                        Settings.STORE,
+                        JetStreamBlock.isOn(values) ? FILE : defaultStore(program),
+                        SourceLocation.unknown("store"));
             }
             if (!isFile() && !values.isSet(Settings.RAFT_LOG_BUDGET)) {
                 values.put(Settings.RAFT_LOG_BUDGET, MEMORY_LOG_BYTES, SourceLocation.unknown("store"));
@@ -90,6 +94,7 @@ public final class ServerModes {
         values.check(() -> checkListener(NATS_CLUSTER_LISTEN, ""));
         values.check(() -> checkListener(NATS_CLUSTER_ADVERTISE, ""));
         values.check(() -> FaultToleranceSettings.check(values, errors));
+        values.check(() -> JetStreamBlock.check(values, errors));
     }
 
     private boolean isClustered() {

@@ -27,6 +27,8 @@ public record Setting<T>(
     public enum Section {
         TOP(""),
         WEBSOCKET("websocket"),
+        JETSTREAM("jetstream"),
+        JETSTREAM_LIMITS("jetstream.limits"),
         LEAFNODES("leafnodes"),
         GATEWAY("gateway"),
         ROUTES("cluster"),

@@ -189,6 +189,7 @@ public final class Settings {
         TABLE.addAll(AccountSettings.ALL);
         TABLE.addAll(OperatorSettings.ALL);
         TABLE.addAll(WebSocketSettings.ALL);
+        TABLE.addAll(JetStreamBlock.ALL);
     }
 
     public static final Setting<String> CLUSTER_ID = streaming(
@@ -327,46 +328,55 @@ public final class Settings {
     /** Blocks inside of blocks. */
     private static final Map<Section, Map<String, Section>> BLOCKS = Map.of(
             Section.TOP,
-                    Map.of(
-                            "streaming",
-                            Section.STREAMING,
-                            "websocket",
-                            Section.WEBSOCKET,
-                            "ws",
-                            Section.WEBSOCKET,
-                            "leafnodes",
-                            Section.LEAFNODES,
-                            "leaf",
-                            Section.LEAFNODES,
-                            "gateway",
-                            Section.GATEWAY),
-            Section.WEBSOCKET, Map.of(),
+            Map.of(
+                    "streaming",
+                    Section.STREAMING,
+                    "websocket",
+                    Section.WEBSOCKET,
+                    "ws",
+                    Section.WEBSOCKET,
+                    "jetstream",
+                    Section.JETSTREAM,
+                    "leafnodes",
+                    Section.LEAFNODES,
+                    "leaf",
+                    Section.LEAFNODES,
+                    "gateway",
+                    Section.GATEWAY),
+            Section.WEBSOCKET,
+            Map.of(),
+            Section.JETSTREAM,
+            Map.of("limits", Section.JETSTREAM_LIMITS),
             Section.STREAMING,
-                    Map.of(
-                            "store_limits",
-                            Section.STORE_LIMITS,
-                            "limits",
-                            Section.STORE_LIMITS,
-                            "storelimits",
-                            Section.STORE_LIMITS,
-                            "file_options",
-                            Section.FILE_OPTIONS,
-                            "file",
-                            Section.FILE_OPTIONS,
-                            "sql_options",
-                            Section.SQL_OPTIONS,
-                            "sql",
-                            Section.SQL_OPTIONS,
-                            "sql_mirror",
-                            Section.SQL_MIRROR,
-                            "cluster",
-                            Section.CLUSTER,
-                            "tls",
-                            Section.STREAMING_TLS),
-            Section.STREAMING_TLS, Map.of(),
-            Section.STORE_LIMITS, Map.of(),
-            Section.CLUSTER, Map.of("tls", Section.CLUSTER_TLS),
-            Section.CLUSTER_TLS, Map.of());
+            Map.of(
+                    "store_limits",
+                    Section.STORE_LIMITS,
+                    "limits",
+                    Section.STORE_LIMITS,
+                    "storelimits",
+                    Section.STORE_LIMITS,
+                    "file_options",
+                    Section.FILE_OPTIONS,
+                    "file",
+                    Section.FILE_OPTIONS,
+                    "sql_options",
+                    Section.SQL_OPTIONS,
+                    "sql",
+                    Section.SQL_OPTIONS,
+                    "sql_mirror",
+                    Section.SQL_MIRROR,
+                    "cluster",
+                    Section.CLUSTER,
+                    "tls",
+                    Section.STREAMING_TLS),
+            Section.STREAMING_TLS,
+            Map.of(),
+            Section.STORE_LIMITS,
+            Map.of(),
+            Section.CLUSTER,
+            Map.of("tls", Section.CLUSTER_TLS),
+            Section.CLUSTER_TLS,
+            Map.of());
 
     private Settings() {}
 

@@ -15,6 +15,7 @@ import java.util.Set;
  */
 public final class FeaturePredicate {
     private static final Set<String> OFF = Set.of("", "0", "false", "no", "off", "disable", "disabled");
+    private static final Set<String> ON = Set.of("1", "true", "yes", "on", "enable", "enabled");
     private static final List<String> SWITCHES = List.of("enable", "enabled");
 
     private FeaturePredicate() {}
@@ -31,18 +32,21 @@ public final class FeaturePredicate {
         } else if (value instanceof Listing list) {
             return list.elements().isEmpty();
         } else if (value instanceof Block block) {
-            return isTurnedOff(value)
+            return isTurnedOff(block)
                     || block.map().entries().stream()
                             .allMatch(entry -> isOneOf(entry, Arrays.asList(idle)) || isOff(entry.value(), idle));
         }
         return false;
     }
 
-    /** For features that an empty block enables. */
-    public static boolean isTurnedOff(ConfigValue value) {
-        return value instanceof Block block
-                ? block.map().entries().stream().anyMatch(entry -> isOneOf(entry, SWITCHES) && isOff(entry.value()))
-                : isOff(value);
+    private static boolean isTurnedOff(Block block) {
+        return block.map().entries().stream().anyMatch(entry -> isOneOf(entry, SWITCHES) && isOff(entry.value()));
+    }
+
+    /** True for a word that means on. */
+    public static boolean isOn(ConfigValue value) {
+        String text = value.text();
+        return text != null && ON.contains(text.toLowerCase(Locale.ROOT));
     }
 
     /** Whether a block has one of these keys with a value that is not off. Any other value enables the feature unless it is off. */

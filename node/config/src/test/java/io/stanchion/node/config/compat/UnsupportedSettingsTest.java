@@ -82,8 +82,8 @@ class UnsupportedSettingsTest {
             ms https_port                  | 8444      | needs the certificate
             tls tlsverify                  | true      | add -tlscert and -tlskey
             tlscert tlskey                 | x         | must be set together
-            js jetstream                   | true      | JetStream is not supported
-            sd store_dir                   | x         | JetStream is not supported
+            js jetstream                   | true      | effective
+            sd store_dir                   | x         | effective
             routes                         | nats://x  | streaming.cluster.peers
             cluster cluster_listen         | nats://0.0.0.0:6222 | warned
             """)
@@ -129,7 +129,8 @@ class UnsupportedSettingsTest {
             streaming { %s: tape } | store store_type | unknown store type: tape
             tls { %s: "x.pem" } | cert_file key_file | must be set together
             %s { users: [{ user: a, password: b }] } | authorization | effective
-            %s { store_dir: x } | jetstream | JetStream is not supported
+            %s { store_dir: x } | jetstream | effective
+            jetstream { %s: 1 } | sync_interval unique_tag max_outstanding_catchup request_queue_limit | warned
             %s: false | jetstream | effective
             %s { routes: ["nats://x:6222"] } | cluster | streaming.cluster.peers
             %s { port: 7422 } | leafnodes leaf | effective
@@ -221,8 +222,8 @@ class UnsupportedSettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "jetstream {}",
-                "jetstream: enabled",
+                "jetstream { key: x }",
+                "default_js_domain { A: hub }",
                 "trusted_keys: [OABC]",
                 "leafnodes { remotes: [{ url: \"nats://x\", hub: true }] }",
                 "mqtt { port: 80 }"

@@ -1,0 +1,174 @@
+package io.stanchion.node.config.settings;
+
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.node.config.JetStreamConfig;
+import io.stanchion.node.config.ReloadScope;
+import io.stanchion.node.config.link.LinkSettings;
+import io.stanchion.node.config.settings.Setting.Section;
+import io.stanchion.node.config.syntax.ConfigErrors;
+import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.ValueTypes;
+import io.stanchion.proto.AccountLimits;
+import io.stanchion.proto.command.JetStreamAccountLimits;
+import io.stanchion.proto.command.JetStreamSettings;
+import java.io.File;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The block {@code jetstream}, as nats-server has it. The block turns JetStream on, unless it says otherwise. */
+public final class JetStreamBlock {
+    public static final Setting<Boolean> ENABLED = Setting.of(
+            Section.JETSTREAM, "enabled enable", ValueTypes.BOOL, false, "serve JetStream", "js", "jetstream");
+    public static final Setting<String> STORE_DIR = Setting.of(
+            Section.JETSTREAM,
+            "store_dir storedir store",
+            ValueTypes.TEXT,
+            "",
+            "without -dir, all data is in the subdirectory stanchion of this one",
+            "sd",
+            "store_dir");
+    static final Setting<String> DOMAIN = Setting.of(
+            Section.JETSTREAM, "domain", ValueTypes.NAME, "", "the name of this JetStream behind leaf links");
+    static final Setting<Long> MAX_MEMORY =
+            size("max_memory_store max_mem_store max_mem", "bytes of all memory streams, -1 for no limit");
+    static final Setting<Long> MAX_FILE = size("max_file_store max_file", "bytes of all file streams, -1 for no limit");
+    static final Setting<Integer> MAX_ACK_PENDING =
+            limit("max_ack_pending", ValueTypes.count(0, Integer.MAX_VALUE), 0, "of each consumer, 0 for no limit");
+    static final Setting<Integer> MAX_REQUEST_BATCH = limit(
+            "max_request_batch", ValueTypes.count(0, Integer.MAX_VALUE), 0, "of each pull request, 0 for no limit");
+    static final Setting<Duration> DUPLICATE_WINDOW = limit(
+            "duplicate_window", ValueTypes.duration(Duration.ZERO), Duration.ZERO, "of each stream, 0 for no limit");
+
+    static final List<Setting<?>> ALL = List.of(
+            ENABLED, STORE_DIR, DOMAIN, MAX_MEMORY, MAX_FILE, MAX_ACK_PENDING, MAX_REQUEST_BATCH, DUPLICATE_WINDOW);
+
+    /** nats-server keeps its files in the subdirectory {@code jetstream}, which stays untouched. */
+    private static final String SUBDIRECTORY = "stanchion";
+
+    /** The replicated settings use 0 for no limit, so a limit of 0 becomes one that no message fits. */
+    private static final long NO_ROOM = 1;
+
+    private JetStreamBlock() {}
+
+    private static Setting<Long> size(String names, String about) {
+        return Setting.of(
+                Section.JETSTREAM,
+                ReloadScope.LEADER,
+                names,
+                ValueTypes.size(AccountLimits.NO_LIMIT, Long.MAX_VALUE),
+                AccountLimits.NO_LIMIT,
+                about);
+    }
+
+    private static <T> Setting<T> limit(String names, ValueType<T> type, T preset, String about) {
+        return Setting.of(Section.JETSTREAM_LIMITS, ReloadScope.LEADER, names, type, preset, about);
+    }
+
+    public static boolean isOn(SettingValues values) {
+        return values.get(ENABLED);
+    }
+
+    /** Streams and channels share one log, so they share one directory. Call this before the defaults of the store are set. */
+    public static void chooseDirectory(SettingValues values, ConfigErrors errors) {
+        String parent = values.get(STORE_DIR);
+        if (parent.isEmpty() || !isOn(values)) {
+            return;
+        }
+        SourceLocation location = values.locationOf(STORE_DIR);
+        if (!values.get(Settings.DIR).isEmpty()) {
+            errors.warn(location, "store_dir: no effect here: streams are stored with the channels, in streaming.dir");
+            return;
+        }
+        values.put(Settings.DIR, new File(parent, SUBDIRECTORY).getPath(), location);
+        if (new File(parent, "jetstream").isDirectory()) {
+            errors.warn(
+                    location,
+                    "store_dir: the subdirectory jetstream has the streams of a nats-server, which this server does not read");
+        }
+    }
+
+    static void check(SettingValues values, ConfigErrors errors) {
+        List<String> accounts = limitsOfAccounts(values).stream()
+                .map(JetStreamAccountLimits::getAccount)
+                .toList();
+        if (!isOn(values)) {
+            if (!accounts.isEmpty()) {
+                errors.warn(
+                        values.locationOf(AccountSettings.ACCOUNTS),
+                        "jetstream in accounts: no effect here: JetStream is off; add jetstream: enabled outside of all blocks");
+            }
+            return;
+        }
+        SourceLocation location = values.locationOf(ENABLED);
+        String conflict = conflict(values);
+        if (!conflict.isEmpty()) {
+            errors.add(location, "JetStream " + conflict);
+        } else if (values.get(Settings.STORE).equals(ServerModes.MEMORY)) {
+            errors.warn(
+                    location,
+                    "the store is MEMORY, so all streams end with this process, also those with storage file");
+        } else if (SqlSettings.build(values).isOn()) {
+            errors.warn(location, "streams are not mirrored: the database of sql_mirror holds channels only");
+        }
+        if (accounts.contains(values.get(AccountSettings.SYSTEM))) {
+            errors.add(
+                    values.locationOf(AccountSettings.ACCOUNTS),
+                    "accounts",
+                    "the system account cannot have JetStream; remove jetstream from it");
+        }
+    }
+
+    /** Completes a sentence that begins with "JetStream"; empty if the other settings allow it. */
+    private static String conflict(SettingValues values) {
+        if (!values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
+            return "needs the NATS server of this node, but an external one is configured; enable JetStream there, or remove nats_server_url";
+        } else if (SqlSettings.isStore(values)) {
+            return "cannot be stored in an SQL database; set store to FILE, or turn JetStream off";
+        } else if (values.get(PartitionSettings.PARTITIONING)) {
+            return "cannot be partitioned; remove partitioning, or turn JetStream off";
+        } else if (LinkSettings.blocksInUse(values).contains(Section.ROUTES)) {
+            return "cannot be shared with the nats-servers of one cluster; remove nats_routes and join them by a leaf link, or turn JetStream off";
+        }
+        return "";
+    }
+
+    private static List<JetStreamAccountLimits> limitsOfAccounts(SettingValues values) {
+        return values.get(AccountSettings.ACCOUNTS).accounts().stream()
+                .flatMap(account -> Stream.ofNullable(account.jetStream()))
+                .sorted(Comparator.comparing(JetStreamAccountLimits::getAccount))
+                .toList();
+    }
+
+    public static JetStreamConfig build(SettingValues values) {
+        if (!isOn(values)) {
+            return JetStreamConfig.OFF;
+        }
+        JetStreamSettings.Builder settings = JetStreamSettings.newBuilder()
+                .setEnabled(true)
+                .setDomain(values.get(DOMAIN))
+                .setMaxMemoryBytes(replicatedSize(values.get(MAX_MEMORY)))
+                .setMaxStorageBytes(replicatedSize(values.get(MAX_FILE)))
+                .setMaxAckPending(values.get(MAX_ACK_PENDING))
+                .setMaxRequestBatch(values.get(MAX_REQUEST_BATCH))
+                .setMaxDuplicateWindowNanos(values.get(DUPLICATE_WINDOW).toNanos())
+                .addAllAccounts(limitsOfAccounts(values));
+        if (hasGlobalAccountOnly(values)) {
+            settings.addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount(Account.GLOBAL));
+        }
+        return new JetStreamConfig(settings.build());
+    }
+
+    private static long replicatedSize(long configured) {
+        return configured == AccountLimits.NO_LIMIT ? 0 : Math.max(NO_ROOM, configured);
+    }
+
+    /** As in nats-server, the global account has JetStream only then. */
+    private static boolean hasGlobalAccountOnly(SettingValues values) {
+        String system = values.get(AccountSettings.SYSTEM);
+        return !OperatorSettings.areOn(values)
+                && values.get(AccountSettings.ACCOUNTS).names().stream().allMatch(system::equals);
+    }
+}
