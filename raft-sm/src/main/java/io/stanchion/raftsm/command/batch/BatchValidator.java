@@ -65,7 +65,7 @@ final class BatchValidator {
             case RAISE_FEATURE_LEVEL -> RaiseFeatureLevel.check(command.getRaiseFeatureLevel());
             case IMPORT_MESSAGES -> ImportMessages.check(command.getImportMessages());
             case IMPORT_DURABLE -> ImportDurable.check(command.getImportDurable());
-            case COMMAND_NOT_SET -> "a command that this version does not know";
+            case COMMAND_NOT_SET, PUT_CONSUMER, DELETE_CONSUMER -> "a command that this version does not know";
             default -> "";
         };
     }
