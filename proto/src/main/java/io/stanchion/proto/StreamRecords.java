@@ -1,0 +1,175 @@
+package io.stanchion.proto;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Steps through the records of a stream's run without copying them. Not thread-safe.
+ *
+ * <p>A record has the fields 3 (reply) and 4 (data) of pb.MsgProto, as in a channel of NATS Streaming. Behind them are the subject and the
+ * header block, under field numbers that pb.MsgProto does not use. An absent field is empty.
+ */
+public final class StreamRecords {
+    public static final byte DATA_TAG = 4 << 3 | 2;
+    public static final byte SUBJECT_TAG = 14 << 3 | 2;
+    public static final byte HEADERS_TAG = 15 << 3 | 2;
+
+    private static final byte REPLY_TAG = 3 << 3 | 2;
+    private static final int LENGTH_BITS_MAX = 28;
+
+    private final ByteString bytes;
+    private final Records records;
+    private int position;
+    private int subjectStart;
+    private int subjectBytes;
+    private int headersStart;
+    private int headersBytes;
+    private int dataStart;
+    private int dataBytes;
+
+    /** The parts of one message. They are slices of its record. */
+    public record Fields(ByteString subject, ByteString headers, ByteString data) {}
+
+    public StreamRecords(ByteString run) {
+        bytes = run;
+        records = new Records(run);
+    }
+
+    /** The size of the record that {@link #of} returns. */
+    public static int length(int subjectBytes, int headersBytes, int dataBytes) {
+        return fieldLength(dataBytes) + fieldLength(subjectBytes) + fieldLength(headersBytes);
+    }
+
+    private static int fieldLength(int bytes) {
+        return bytes == 0 ? 0 : 1 + Varints.size(bytes) + bytes;
+    }
+
+    /** A record without its length, see {@link Records#of}. */
+    public static ByteString of(ByteString subject, ByteString headers, ByteString data) {
+        return ByteString.copyFrom(
+                List.of(field(DATA_TAG, data), field(SUBJECT_TAG, subject), field(HEADERS_TAG, headers)));
+    }
+
+    private static ByteString field(byte tag, ByteString value) {
+        return value.isEmpty() ? value : ByteString.copyFrom(new byte[] {tag}).concat(Records.of(value));
+    }
+
+    /**
+     * Decodes a stored record without its length, or the {@link LargeRecord#reply} of a large message.
+     *
+     * @throws IllegalArgumentException if it is malformed; a record that was applied never is
+     */
+    public static Fields parse(ByteString record) {
+        StreamRecords one = new StreamRecords(record);
+        if (!one.readFields(0, record.size())) {
+            throw new IllegalArgumentException("a malformed record of " + record.size() + " bytes");
+        }
+        return new Fields(
+                one.subject(),
+                record.substring(one.headersStart, one.headersStart + one.headersBytes),
+                record.substring(one.dataStart, one.dataStart + one.dataBytes));
+    }
+
+    /** Returns the number of records in a run; -1 if one is malformed or has no subject. */
+    public static int count(ByteString run) {
+        StreamRecords walk = new StreamRecords(run);
+        int count = 0;
+        while (walk.end() < run.size()) {
+            if (!walk.records.next() || !walk.readFields(walk.records.start(), walk.end()) || walk.subjectBytes == 0) {
+                return -1;
+            }
+            count++;
+        }
+        return count;
+    }
+
+    /** Steps to the next record, which may be a {@link LargeRecord}. Returns false if there is none, or if it is malformed. */
+    public boolean next() {
+        if (!records.next()) {
+            return false;
+        }
+        if (readFields(records.start(), end())) {
+            return true;
+        }
+        LargeRecord large = LargeRecord.tryParse(bytes.substring(records.start(), end()));
+        if (large == null || !readFields(end() - large.reply().size(), end())) {
+            return false;
+        }
+        dataBytes = large.dataBytes();
+        return true;
+    }
+
+    private boolean readFields(int start, int end) {
+        subjectStart = start;
+        headersStart = start;
+        dataStart = start;
+        subjectBytes = 0;
+        headersBytes = 0;
+        dataBytes = 0;
+        position = start;
+        while (position < end) {
+            byte tag = bytes.byteAt(position++);
+            int length = readLength(end);
+            if (length < 0 || length > end - position) {
+                return false;
+            } else if (tag == DATA_TAG) {
+                dataStart = position;
+                dataBytes = length;
+            } else if (tag == SUBJECT_TAG) {
+                subjectStart = position;
+                subjectBytes = length;
+            } else if (tag == HEADERS_TAG) {
+                headersStart = position;
+                headersBytes = length;
+            } else if (tag != REPLY_TAG) {
+                return false;
+            }
+            position += length;
+        }
+        return true;
+    }
+
+    private int readLength(int end) {
+        int length = 0;
+        for (int shift = 0; position < end && shift < LENGTH_BITS_MAX; shift += 7) {
+            byte b = bytes.byteAt(position++);
+            length |= (b & 0x7f) << shift;
+            if (b >= 0) {
+                return length;
+            }
+        }
+        return -1;
+    }
+
+    /** Where the present record ends and the next one's length begins; 0 before the first. */
+    public int end() {
+        return records.end();
+    }
+
+    /** A slice of the run. */
+    public ByteString subject() {
+        return bytes.substring(subjectStart, subjectStart + subjectBytes);
+    }
+
+    /** Whether the present record has this subject. Allocates nothing. */
+    public boolean hasSubject(@Nullable ByteString subject) {
+        if (subject == null || subject.size() != subjectBytes) {
+            return false;
+        }
+        for (int i = subjectBytes - 1; i >= 0; i--) { // the subjects of a stream differ at their ends
+            if (subject.byteAt(i) != bytes.byteAt(subjectStart + i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public int headersBytes() {
+        return headersBytes;
+    }
+
+    public int dataBytes() {
+        return dataBytes;
+    }
+}
