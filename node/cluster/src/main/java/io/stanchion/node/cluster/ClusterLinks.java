@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.security.tls.TlsIdentity;
+import io.stanchion.node.calls.CallMesh;
 import io.stanchion.node.cluster.membership.ConfiguredMembers;
 import io.stanchion.node.cluster.membership.Membership;
 import io.stanchion.node.cluster.membership.PeerAddresses;
@@ -19,12 +20,14 @@ import io.stanchion.node.peer.PeerChannels;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.peer.PeerVersion;
+import io.stanchion.node.peer.mesh.MeshConnection;
 import io.stanchion.node.peer.mesh.MeshFrames;
 import io.stanchion.node.peer.mesh.PeerMesh;
 import io.stanchion.node.peer.server.PeerServer;
 import io.stanchion.node.peer.server.PeerService;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
+import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.Watermark;
@@ -52,7 +55,8 @@ import org.slf4j.LoggerFactory;
  * The connections to the other nodes: peer RPCs, and the mesh that routes client messages between nodes. A standalone node has the same
  * components, with no peers. Thread-safe, except where a method says otherwise.
  */
-public final class ClusterLinks implements Membership.Peers, QuorumMonitor.Contacts, MeshFrames, AutoCloseable {
+public final class ClusterLinks
+        implements Membership.Peers, QuorumMonitor.Contacts, MeshFrames, CallMesh, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterLinks.class);
     private static final long QUEUED_BYTES_MAX = 64L << 20;
     private static final String LOOPBACK = "127.0.0.1";
@@ -66,6 +70,7 @@ public final class ClusterLinks implements Membership.Peers, QuorumMonitor.Conta
     private final List<Consumer<ClientAddresses>> clientListeners = new CopyOnWriteArrayList<>();
     private final List<BiConsumer<String, MeshFrame>> ackListeners = new CopyOnWriteArrayList<>();
     private final List<BiConsumer<String, MeshFrame>> drainListeners = new CopyOnWriteArrayList<>();
+    private final List<BiConsumer<String, LeaderFrame>> leaderListeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable PeerServer server;
     private volatile boolean hasPeerAwaitedImport;
 
@@ -113,6 +118,11 @@ public final class ClusterLinks implements Membership.Peers, QuorumMonitor.Conta
         public void onDrain(String nodeId, MeshFrame frame) {
             drainListeners.forEach(listener -> listener.accept(nodeId, frame));
         }
+
+        @Override
+        public void onLeaderFrame(String nodeId, LeaderFrame frame) {
+            leaderListeners.forEach(listener -> listener.accept(nodeId, frame));
+        }
     }
 
     /** Registers a listener for changes of the client addresses of all connected nodes. Call this before {@link #start}. */
@@ -128,6 +138,11 @@ public final class ClusterLinks implements Membership.Peers, QuorumMonitor.Conta
     /** Like {@link #onAcks}, for the frames of a {@link DrainBarrier}. */
     public void onDrain(BiConsumer<String, MeshFrame> listener) {
         drainListeners.add(listener);
+    }
+
+    /** Like {@link #onAcks}, for the requests of JetStream to the leader, and their replies. */
+    public void onLeaderFrames(BiConsumer<String, LeaderFrame> listener) {
+        leaderListeners.add(listener);
     }
 
     /**
@@ -265,6 +280,16 @@ public final class ClusterLinks implements Membership.Peers, QuorumMonitor.Conta
     @Override
     public boolean execute(String nodeId, Runnable task) {
         return mesh.execute(nodeId, task);
+    }
+
+    @Override
+    public void send(String nodeId, LeaderFrame frame) {
+        mesh.send(nodeId, MeshFrame.newBuilder().setLeader(frame).build());
+    }
+
+    @Override
+    public @Nullable MeshConnection connection(String nodeId) {
+        return mesh.connection(nodeId);
     }
 
     /** Sends this node's stats to all peers. */

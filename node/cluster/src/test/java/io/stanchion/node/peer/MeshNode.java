@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.peer.mesh.PeerMesh;
 import io.stanchion.node.peer.server.PeerServer;
+import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
@@ -55,6 +56,9 @@ public final class MeshNode implements AutoCloseable {
         public void onClientAddresses(ClientAddresses addresses) {
             addressesOfOthers = addresses;
         }
+
+        @Override
+        public void onLeaderFrame(String nodeId, LeaderFrame frame) {}
 
         @Override
         public void onDrain(String from, MeshFrame frame) {}

@@ -3,6 +3,7 @@ package io.stanchion.node.peer;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.peer.mesh.PeerMesh;
+import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.MeshFrame;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,6 +27,9 @@ public final class Meshes {
 
             @Override
             public void onAcks(String nodeId, MeshFrame frame) {}
+
+            @Override
+            public void onLeaderFrame(String nodeId, LeaderFrame frame) {}
 
             @Override
             public void onDrain(String nodeId, MeshFrame frame) {}

@@ -120,6 +120,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
             case INTEREST -> mesh.onInterest(this, from, frame.getInterest());
             case ACKS, ACKS_REQUEST, ACKS_COMMITTED, PREFETCH -> mesh.onAcks(this, from, frame);
             case DRAIN_REQUEST, DRAINED -> mesh.onDrain(this, from, frame);
+            case LEADER -> mesh.onLeaderFrame(this, from, frame.getLeader());
             case ROUTED -> {
                 if (mesh.isCurrent(this, from)) {
                     for (RoutedMessage message : frame.getRouted().getMessagesList()) {

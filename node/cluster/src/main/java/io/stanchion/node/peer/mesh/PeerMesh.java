@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
@@ -16,6 +17,7 @@ import io.stanchion.node.peer.PeerChannels;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.FactsFrame;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
@@ -99,6 +101,9 @@ public final class PeerMesh implements AutoCloseable {
 
         /** A peer asks whether this stopping node is drained, or answers that question. */
         void onDrain(String nodeId, MeshFrame frame);
+
+        /** A peer has sent JetStream requests, or replies to them. */
+        void onLeaderFrame(String nodeId, LeaderFrame frame);
     }
 
     /**
@@ -170,6 +175,14 @@ public final class PeerMesh implements AutoCloseable {
     public boolean isConnected(String nodeId) {
         LinkedPeer peer = links.get(nodeId);
         return peer != null && peer.link.isConnected() && callers.containsKey(nodeId);
+    }
+
+    /** The present streams to and from a peer; null unless it is connected in both directions. */
+    public @Nullable MeshConnection connection(String nodeId) {
+        LinkedPeer peer = links.get(nodeId);
+        Caller caller = callers.get(nodeId);
+        NextHop.Path path = peer == null ? null : peer.link.path();
+        return path == null || caller == null ? null : new MeshConnection(path, caller.session);
     }
 
     /** Whether this peer announced that it would stop before its connection ended, and has not connected since. */
@@ -309,6 +322,12 @@ public final class PeerMesh implements AutoCloseable {
     void onDrain(MeshSession session, MeshLink link, MeshFrame frame) {
         if (isCurrent(session, link)) {
             events.onDrain(link.nodeId(), frame);
+        }
+    }
+
+    void onLeaderFrame(MeshSession session, MeshLink link, LeaderFrame frame) {
+        if (isCurrent(session, link)) {
+            events.onLeaderFrame(link.nodeId(), frame);
         }
     }
 

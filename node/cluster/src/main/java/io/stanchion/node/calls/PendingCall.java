@@ -1,0 +1,102 @@
+package io.stanchion.node.calls;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.QueryReply;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A request of this node's gateway that is not answered yet. Guarded by the lock of its {@link CallForwarder}. */
+final class PendingCall {
+    /** Clients usually wait five seconds, and should learn why they get no result. */
+    static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /** As long as a write waits for a leader. A lost ack causes a redelivery. */
+    private static final long ACKS_WAIT_NANOS = TimeUnit.SECONDS.toNanos(25);
+
+    /** A shorter wait is not subtracted from the lifetime of a pull. */
+    private static final long NEGLIGIBLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** This object, its entry in a map, the objects of the request, and the callback. */
+    private static final int OVERHEAD_BYTES = 512;
+
+    /** The decoded strings and numbers take more than their encoding. */
+    private static final int DECODED_FACTOR = 8;
+
+    private final LeaderRequest request;
+    private final Consumer<LeaderReply> onReply;
+    private final long sinceNanos;
+
+    /** The parts of a large reply that have arrived. */
+    private ByteString parts = ByteString.EMPTY;
+
+    PendingCall(LeaderRequest request, Consumer<LeaderReply> onReply, long sinceNanos) {
+        this.request = request;
+        this.onReply = onReply;
+        this.sinceNanos = sinceNanos;
+    }
+
+    ClientMemory.Owner owner() {
+        return ClientMemory.Owner.of(request.getAccount(), request.getUser(), 0);
+    }
+
+    long bytes() {
+        return OVERHEAD_BYTES + (long) DECODED_FACTOR * request.getSerializedSize();
+    }
+
+    private boolean isPull() {
+        return request.getConsumer().hasPull();
+    }
+
+    /** The request as it is sent now. */
+    LeaderRequest begin(long nowNanos) {
+        parts = ByteString.EMPTY;
+        long waited = nowNanos - sinceNanos;
+        long expires = request.getConsumer().getPull().getExpiresNanos();
+        if (expires <= 0 || waited < NEGLIGIBLE_NANOS) {
+            return request;
+        }
+        LeaderRequest.Builder shortened = request.toBuilder();
+        shortened.getConsumerBuilder().getPullBuilder().setExpiresNanos(Math.max(1, expires - waited));
+        return shortened.build();
+    }
+
+    /** Returns all parts so far. */
+    ByteString addPart(ByteString part) {
+        parts = parts.concat(part);
+        return parts;
+    }
+
+    /** @param isSent a pull that a leader has accepted waits until that leader ends it */
+    boolean isOverdue(long nowNanos, boolean isSent) {
+        long waited = nowNanos - sinceNanos;
+        if (isPull()) {
+            long expires = request.getConsumer().getPull().getExpiresNanos();
+            return !isSent && waited > (expires > 0 ? Math.min(expires, WAIT_NANOS) : WAIT_NANOS);
+        }
+        return waited > (request.hasConsumer() ? ACKS_WAIT_NANOS : WAIT_NANOS);
+    }
+
+    /** The result of this call if its leader changes; null if the call is sent again. */
+    @Nullable
+    LeaderReply replyAtLeaderChange() {
+        if (isPull()) {
+            return LeaderReply.newBuilder()
+                    .setFailure(LeaderReply.Failure.LEADER_CHANGED)
+                    .build();
+        }
+        return request.getRead().hasStepDown()
+                ? LeaderReply.newBuilder()
+                        .setRead(QueryReply.getDefaultInstance())
+                        .build()
+                : null;
+    }
+
+    /** Called without the lock. */
+    void complete(LeaderReply reply) {
+        onReply.accept(reply);
+    }
+}

@@ -1,0 +1,35 @@
+package io.stanchion.node.calls;
+
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.NumberedReply;
+import io.stanchion.proto.jetstream.QueryReply;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * A request on the leader.
+ *
+ * @param gateway the node ID of its sender
+ * @param replies the path to that node
+ */
+record ReceivedCall(String gateway, long number, LeaderRequest request, long sinceNanos, Replies replies) {
+
+    /** Thread-safe; no call blocks. */
+    record Replies(Consumer<NumberedReply> path, BooleanSupplier hasRoom) {}
+
+    void reply(LeaderReply reply) {
+        replies.path.accept(
+                NumberedReply.newBuilder().setNumber(number).setReply(reply).build());
+    }
+
+    void reply(QueryReply reply) {
+        reply(LeaderReply.newBuilder().setRead(reply).build());
+    }
+
+    /** Makes the gateway send the request again. */
+    void refuse() {
+        replies.path.accept(
+                NumberedReply.newBuilder().setNumber(number).setNotLeader(true).build());
+    }
+}

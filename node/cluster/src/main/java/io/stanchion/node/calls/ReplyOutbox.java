@@ -1,0 +1,115 @@
+package io.stanchion.node.calls;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.jetstream.LeaderFrame;
+import io.stanchion.proto.jetstream.NumberedReply;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The replies to one gateway. Those that collect until the thread of its link runs travel in one frame. Thread-safe. */
+final class ReplyOutbox {
+    /** A larger reply is sent in parts, so that it neither overflows the queue of the link nor delays other frames. */
+    private static final int PART_BYTES = 1 << 20;
+
+    private static final int FRAME_BYTES_MAX = 256 << 10;
+    private static final long RETRY_MILLIS = 5;
+
+    private final CallContext context;
+    private final String gateway;
+
+    // Guarded by this.
+    private final Deque<NumberedReply> replies = new ArrayDeque<>();
+    private long bytes;
+    private boolean isScheduled;
+
+    ReplyOutbox(CallContext context, String gateway) {
+        this.context = context;
+        this.gateway = gateway;
+    }
+
+    /** Whether more queries of this gateway should be answered now. */
+    boolean hasRoom() {
+        synchronized (this) {
+            if (bytes > PART_BYTES) {
+                return false;
+            }
+        }
+        return context.isWritable(gateway);
+    }
+
+    void add(NumberedReply reply) {
+        List<NumberedReply> parts = reply.getSerializedSize() > PART_BYTES ? split(reply) : List.of(reply);
+        synchronized (this) {
+            for (NumberedReply part : parts) {
+                replies.add(part);
+                bytes += part.getSerializedSize();
+            }
+            if (isScheduled) {
+                return;
+            }
+            isScheduled = true;
+        }
+        schedule(context.nanos());
+    }
+
+    private static List<NumberedReply> split(NumberedReply reply) {
+        ByteString whole = reply.getReply().toByteString();
+        List<NumberedReply> parts = new ArrayList<>();
+        for (int from = 0; from < whole.size(); from += PART_BYTES) {
+            int to = Math.min(whole.size(), from + PART_BYTES);
+            NumberedReply.Builder part = NumberedReply.newBuilder().setNumber(reply.getNumber());
+            parts.add((to < whole.size()
+                            ? part.setPart(whole.substring(from, to))
+                            : part.setLastPart(whole.substring(from, to)))
+                    .build());
+        }
+        return parts;
+    }
+
+    /** A gateway sends requests as soon as it sees a connection, which may be a moment before this node does. So replies wait for one. */
+    private void schedule(long sinceNanos) {
+        if (context.isWritable(gateway) && context.mesh().execute(gateway, this::drain)) {
+            return;
+        }
+        if (context.nanos() - sinceNanos > PendingCall.WAIT_NANOS
+                && context.mesh().connection(gateway) == null) {
+            discard(); // with its next connection, the gateway takes its requests back
+        } else {
+            context.timers().schedule(RETRY_MILLIS, () -> schedule(sinceNanos));
+        }
+    }
+
+    private synchronized void discard() {
+        replies.clear();
+        bytes = 0;
+        isScheduled = false;
+    }
+
+    private void drain() {
+        for (LeaderFrame frame = nextFrame(); frame != null; frame = nextFrame()) {
+            context.mesh().send(gateway, frame);
+            if (!context.isWritable(gateway)) {
+                schedule(context.nanos());
+                return;
+            }
+        }
+    }
+
+    private synchronized @Nullable LeaderFrame nextFrame() {
+        if (replies.isEmpty()) {
+            isScheduled = false;
+            return null;
+        }
+        LeaderFrame.Builder frame = LeaderFrame.newBuilder();
+        long before = bytes;
+        while (!replies.isEmpty() && before - bytes < FRAME_BYTES_MAX) {
+            NumberedReply reply = replies.remove();
+            bytes -= reply.getSerializedSize();
+            frame.addReplies(reply);
+        }
+        return frame.build();
+    }
+}

@@ -1,0 +1,5 @@
+/** Carries the JetStream requests that bypass the log from any gateway to the leader, and answers queries there. */
+@NullMarked
+package io.stanchion.node.calls;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package io.stanchion.node.raft;
+
+import io.stanchion.raftsm.ratis.RaftIds;
+import java.util.Collection;
+import java.util.Set;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+
+/** Counts majorities in the Raft group. Thread-safe. */
+public record Voters(RaftNode node) {
+    /** Whether these nodes are a majority. During a change of members, they must be one of the old and of the new members. */
+    public boolean areQuorum(Set<String> nodeIds) {
+        RaftServer.Division running = node.division();
+        if (running == null) {
+            return false;
+        }
+        RaftConfiguration group = running.getRaftConf();
+        Collection<RaftPeer> previous = group.getPreviousPeers();
+        return isMajority(nodeIds, group.getCurrentPeers()) && (previous.isEmpty() || isMajority(nodeIds, previous));
+    }
+
+    private static boolean isMajority(Set<String> nodeIds, Collection<RaftPeer> voters) {
+        int count = 0;
+        for (RaftPeer voter : voters) {
+            count += nodeIds.contains(RaftIds.nodeId(voter.getId())) ? 1 : 0;
+        }
+        return 2 * count > voters.size();
+    }
+}
