@@ -1,0 +1,184 @@
+package io.stanchion.gateway.jetstream.config;
+
+import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
+
+/** Validates the configuration of a stream and fills in its defaults, with the texts of nats-server. */
+public final class StreamRules {
+    private static final int REPLICAS_MAX = 5;
+    private static final long DURATION_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long DUPLICATE_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** Sequences must not overflow. */
+    private static final long FIRST_SEQUENCE_MAX = 1L << 62;
+
+    private static final Subject EVERYTHING = Subject.of(">");
+    private static final List<Subject> JETSTREAM_API = List.of(Subject.of("$JS.>"), Subject.of("$JSC.>"), Subject.of("$NRG.>"));
+    private static final Subject JETSTREAM_EVENTS = Subject.of("$JS.EVENT.>");
+    private static final Subject SYSTEM_API = Subject.of("$SYS.>");
+    private static final Subject SYSTEM_EVENTS = Subject.of("$SYS.ACCOUNT.>");
+
+    private final JetStreamSettings settings;
+    private final int nodes;
+    private final Permissions user;
+
+    /**
+     * @param nodes the number of nodes in the cluster
+     * @param user who asks for the configuration
+     */
+    public StreamRules(JetStreamSettings settings, int nodes, Permissions user) {
+        this.settings = settings;
+        this.nodes = nodes;
+        this.user = user;
+    }
+
+    /** @param name in the subject of the request */
+    public StreamConfig forCreate(String name, StreamConfig.Builder config) throws ApiException {
+        checkName(name, config);
+        invalidIf(config.getSealed(), "stream configuration for create can not be sealed");
+        return complete(config);
+    }
+
+    /** @param name in the subject of the request */
+    public StreamConfig forUpdate(String name, StreamConfig.Builder config) throws ApiException {
+        checkName(name, config);
+        StreamConfig valid = complete(config);
+        return valid.getSealed() ? sealed(valid) : valid;
+    }
+
+    private static StreamConfig sealed(StreamConfig config) {
+        return config.toBuilder()
+                .setMaxAgeNanos(0)
+                .setDiscard(StreamConfig.Discard.NEW)
+                .setDenyDelete(true)
+                .setDenyPurge(true)
+                .setAllowRollup(false)
+                .build();
+    }
+
+    private static void checkName(String name, StreamConfig.Builder config) throws ApiException {
+        refuseIf(!name.equals(config.getName()), JetStreamError.STREAM_NAME_MISMATCH);
+        refuseIf(Names.hasPathSeparator(name), JetStreamError.STREAM_NAME_HAS_PATH_SEPARATORS);
+        invalidIf(!Names.isName(name), "stream name is required and can not contain '.', '*', '>', '\\', '/'");
+        invalidIf(Names.bytes(name) > Names.NAME_BYTES_MAX, "stream name is too long, maximum allowed is " + Names.NAME_BYTES_MAX);
+    }
+
+    private StreamConfig complete(StreamConfig.Builder config) throws ApiException {
+        refuseCopying(config);
+        invalidIf(
+                Names.bytes(config.getDescription()) > Names.DESCRIPTION_BYTES_MAX,
+                "stream description is too long, maximum allowed is " + Names.DESCRIPTION_BYTES_MAX);
+        invalidIf(
+                Names.bytes(config.getMetadataList()) > Names.METADATA_BYTES_MAX,
+                "stream metadata exceeds maximum size of " + Names.METADATA_BYTES_MAX + " bytes");
+        completeLimits(config);
+        completeDurations(config);
+        checkPolicies(config);
+        completeSubjects(config);
+        refuseIf(config.getNumReplicas() > nodes, nodes == 1 ? JetStreamError.REPLICAS_NOT_SUPPORTED : JetStreamError.NO_PEERS);
+        return config.build();
+    }
+
+    private static void refuseCopying(StreamConfig.Builder config) throws ApiException {
+        refuseIf(config.hasMirror(), JetStreamError.NOT_SUPPORTED, "mirror");
+        refuseIf(config.getSourcesCount() > 0, JetStreamError.NOT_SUPPORTED, "sources");
+        refuseIf(config.hasRepublish(), JetStreamError.NOT_SUPPORTED, "republish");
+        refuseIf(config.hasSubjectTransform(), JetStreamError.NOT_SUPPORTED, "subject_transform");
+    }
+
+    private static void completeLimits(StreamConfig.Builder config) throws ApiException {
+        invalidIf(config.getNumReplicas() > REPLICAS_MAX, "maximum replicas is " + REPLICAS_MAX);
+        invalidIf(config.getFirstSeq() > FIRST_SEQUENCE_MAX, "first sequence is too large, maximum allowed is " + FIRST_SEQUENCE_MAX);
+        config.setNumReplicas(Math.max(1, config.getNumReplicas()))
+                .setMaxConsumers(limit(config.getMaxConsumers()))
+                .setMaxMsgs(limit(config.getMaxMsgs()))
+                .setMaxBytes(limit(config.getMaxBytes()))
+                .setMaxMsgsPerSubject(limit(config.getMaxMsgsPerSubject()))
+                .setMaxMsgSize((int) limit(config.getMaxMsgSize()));
+        ConsumerLimits consumers = config.getConsumerLimits();
+        config.setConsumerLimits(ConsumerLimits.newBuilder()
+                .setInactiveThresholdNanos(Math.min(Names.DURATION_NANOS_MAX, Math.max(0, consumers.getInactiveThresholdNanos())))
+                .setMaxAckPending(Math.max(0, consumers.getMaxAckPending())));
+    }
+
+    private static long limit(long value) {
+        return value > 0 ? value : -1;
+    }
+
+    private void completeDurations(StreamConfig.Builder config) throws ApiException {
+        long maxAge = config.getMaxAgeNanos();
+        invalidIf(maxAge < 0, "max age can not be negative");
+        invalidIf(maxAge > 0 && maxAge < DURATION_NANOS_MIN, "max age needs to be >= 100ms");
+        long windowMax = settings.getMaxDuplicateWindowNanos();
+        if (config.getDuplicateWindowNanos() == 0 && !config.hasMirror()) {
+            config.setDuplicateWindowNanos(atMost(atMost(DUPLICATE_WINDOW_NANOS, windowMax), maxAge));
+        }
+        long window = config.getDuplicateWindowNanos();
+        invalidIf(window < 0, "duplicates window can not be negative");
+        invalidIf(maxAge > 0 && window > maxAge, "duplicates window can not be larger then max age");
+        invalidIf(
+                windowMax > 0 && window > windowMax,
+                "duplicates window can not be larger then server limit of " + GoDuration.print(Duration.ofNanos(windowMax)));
+        invalidIf(window > 0 && window < DURATION_NANOS_MIN, "duplicates window needs to be >= 100ms");
+        config.setMaxAgeNanos(Math.min(maxAge, Names.DURATION_NANOS_MAX))
+                .setDuplicateWindowNanos(Math.min(window, Names.DURATION_NANOS_MAX));
+    }
+
+    /** @param limit 0 for none */
+    private static long atMost(long value, long limit) {
+        return limit > 0 ? Math.min(value, limit) : value;
+    }
+
+    private static void checkPolicies(StreamConfig.Builder config) throws ApiException {
+        invalidIf(config.getDenyPurge() && config.getAllowRollup(), "roll-ups require the purge permission");
+        if (config.getDiscardNewPerSubject()) {
+            invalidIf(config.getDiscard() != StreamConfig.Discard.NEW, "discard new per subject requires discard new policy to be set");
+            invalidIf(config.getMaxMsgsPerSubject() < 0, "discard new per subject requires max msgs per subject > 0");
+        }
+        invalidIf(config.getMirrorDirect() && !config.hasMirror(), "stream has no mirror but does have mirror direct");
+    }
+
+    private void completeSubjects(StreamConfig.Builder config) throws ApiException {
+        if (config.getSubjectsCount() == 0 && !config.hasMirror() && config.getSourcesCount() == 0) {
+            config.addSubjects(config.getName());
+        }
+        invalidIf(config.getSubjectsCount() > Names.SUBJECTS_MAX, "stream has too many subjects, maximum allowed is " + Names.SUBJECTS_MAX);
+        for (String subject : config.getSubjectsList()) {
+            invalidIf(!Names.isPattern(subject), "invalid subject");
+            checkSubject(Subject.of(subject), config);
+        }
+        List<Subject> overlap = Names.findOverlap(config.getSubjectsList());
+        if (!overlap.isEmpty()) {
+            throw new ApiException(
+                    JetStreamError.INVALID_CONFIG, "subject " + quoted(overlap.get(0)) + " overlaps with " + quoted(overlap.get(1)));
+        }
+    }
+
+    private void checkSubject(Subject subject, StreamConfig.Builder config) throws ApiException {
+        if (subject.equals(EVERYTHING)) {
+            invalidIf(!config.getNoAck(), "capturing all subjects requires no-ack to be true");
+            invalidIf(config.getNumReplicas() != 1, "capturing all subjects requires replicas of 1");
+        }
+        if (!config.getNoAck()) {
+            invalidIf(
+                    JETSTREAM_API.stream().anyMatch(subject::overlaps) && !JETSTREAM_EVENTS.covers(subject),
+                    "subjects that overlap with jetstream api require no-ack to be true");
+            invalidIf(
+                    SYSTEM_API.overlaps(subject) && !SYSTEM_EVENTS.covers(subject),
+                    "subjects that overlap with system api require no-ack to be true");
+        }
+        invalidIf(
+                SubjectAccess.isInternal(subject),
+                "subject " + quoted(subject) + " is reserved for inboxes, NATS Streaming or other servers; choose another subject");
+        invalidIf(
+                !SubjectAccess.mayCapture(user, subject),
+                "permissions violation for stream subject " + quoted(subject) + "; the user needs the permission to subscribe to it");
+    }
+
+    private static String quoted(Subject subject) {
+        return GoQuote.quote(subject.toString());
+    }
+
+    private static void invalidIf(boolean condition, String reason) throws ApiException {
+        refuseIf(condition, JetStreamError.INVALID_CONFIG, reason);
+    }
+}

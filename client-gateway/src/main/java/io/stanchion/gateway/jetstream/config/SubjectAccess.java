@@ -1,0 +1,56 @@
+package io.stanchion.gateway.jetstream.config;
+
+/**
+ * Keeps JetStream from being a way around the permissions of a user, or around the privacy of NATS Streaming. A stream reads the subjects that
+ * its creator names, and a consumer or a reply writes to them.
+ */
+public final class SubjectAccess {
+    /** Inboxes, NATS Streaming, and the traffic between servers. No stream stores these subjects. */
+    private static final List<Subject> INTERNAL = prefixes("_INBOX.", "_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
+
+    /** Only streams serve these subjects, so their publishers need no permission to subscribe. */
+    private static final List<Subject> BUCKETS = prefixes("$KV.", "$O.");
+
+    /** Other servers would take a delivery on these subjects for a request, or for traffic between servers. */
+    private static final List<Subject> NO_DELIVERIES = prefixes("$JS.", "$JSC.", "$SYS.", "_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
+
+    private SubjectAccess() {}
+
+    private static List<Subject> prefixes(String... texts) {
+        return Stream.of(texts).map(Subject::of).toList();
+    }
+
+    private static boolean startsWithAny(Subject subject, List<Subject> prefixes) {
+        for (int i = 0; i < prefixes.size(); i++) { // without C2, each iterator is allocated
+            if (subject.startsWith(prefixes.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public static boolean isInternal(Subject subject) {
+        return startsWithAny(subject, INTERNAL);
+    }
+
+    static boolean isDeliverable(Subject subject) {
+        return !startsWithAny(subject, NO_DELIVERIES);
+    }
+
+    /** A client of another account may do whatever the exported API allows. */
+    public static Permissions permissionsOf(Sender sender) {
+        return sender.login().equals(Login.FOREIGN) ? Permissions.ALL : sender.permissions();
+    }
+
+    /** Whether a user may make a stream store the messages that match this pattern. */
+    static boolean mayCapture(Permissions user, Subject pattern) {
+        boolean isOwnBucket = startsWithAny(pattern, BUCKETS) && user.publish().permits(pattern);
+        return (isOwnBucket || user.subscribe().permits(pattern)) && !user.subscribe().deniesAnyOf(pattern, null);
+    }
+
+    /** The recipient of the messages that JetStream sends to a subject that this client has named. */
+    public static Recipient recipient(Sender sender, Subject subject) {
+        Login login = sender.login();
+        return Recipient.ofJetStream(login, login.isRestricted() && !permissionsOf(sender).publish().permits(subject));
+    }
+}

@@ -1,0 +1,2 @@
+/** The defaults and the rules of JetStream configurations that need no replicated state. Thread-safe. */
+package io.stanchion.gateway.jetstream.config;

@@ -1,0 +1,55 @@
+package io.stanchion.gateway.jetstream.json;
+
+/** The usage and the limits of an account. */
+public record AccountInfoJson(
+        @JsonInclude long memory,
+        @JsonInclude long storage,
+        @JsonInclude long reservedMemory,
+        @JsonInclude long reservedStorage,
+        @JsonInclude int streams,
+        @JsonInclude int consumers,
+        Limits limits,
+        String domain,
+        Api api) {
+
+    /** The requests that this node has answered for the account. */
+    public record Api(@JsonInclude int level, @JsonInclude long total, @JsonInclude long errors) {}
+
+    /** -1 is unlimited. */
+    @JsonInclude
+    record Limits(
+            long maxMemory,
+            long maxStorage,
+            long maxStreams,
+            long maxConsumers,
+            long maxAckPending,
+            long memoryMaxStreamBytes,
+            long storageMaxStreamBytes,
+            boolean maxBytesRequired) {
+        static Limits of(AccountLimits limits) {
+            return new Limits(
+                    limits.hasMaxMemory() ? limits.getMaxMemory() : -1,
+                    limits.hasMaxStorage() ? limits.getMaxStorage() : -1,
+                    limits.hasMaxStreams() ? limits.getMaxStreams() : -1,
+                    limits.hasMaxConsumers() ? limits.getMaxConsumers() : -1,
+                    limits.hasMaxAckPending() ? limits.getMaxAckPending() : -1,
+                    limits.hasMemoryMaxStreamBytes() ? limits.getMemoryMaxStreamBytes() : -1,
+                    limits.hasStorageMaxStreamBytes() ? limits.getStorageMaxStreamBytes() : -1,
+                    limits.getMaxBytesRequired());
+        }
+    }
+
+    public static AccountInfoJson of(AccountInfo info, String domain, Api api) {
+        AccountUsage usage = info.getUsage();
+        return new AccountInfoJson(
+                usage.getMemory(),
+                usage.getStorage(),
+                usage.getReservedMemory(),
+                usage.getReservedStorage(),
+                usage.getStreams(),
+                usage.getConsumers(),
+                Limits.of(info.getLimits()),
+                domain,
+                api);
+    }
+}

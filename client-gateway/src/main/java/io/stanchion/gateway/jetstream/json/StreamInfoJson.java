@@ -1,0 +1,76 @@
+package io.stanchion.gateway.jetstream.json;
+
+/** The configuration and the state of a stream. */
+public record StreamInfoJson(
+        StreamConfigJson config,
+        String created,
+        State state,
+        String domain,
+        ClusterJson cluster,
+        @Nullable Source mirror,
+        List<Source> sources,
+        String ts) {
+
+    record State(
+            @JsonInclude long messages,
+            @JsonInclude long bytes,
+            @JsonInclude long firstSeq,
+            String firstTs,
+            @JsonInclude long lastSeq,
+            String lastTs,
+            long numSubjects,
+            Map<String, Long> subjects,
+            long numDeleted,
+            List<Long> deleted,
+            @JsonInclude int consumerCount) {
+        static State of(StreamState state) {
+            Map<String, Long> subjects = new LinkedHashMap<>();
+            state.getSubjectsList().forEach(count -> subjects.put(count.getSubject(), count.getMessages()));
+            return new State(
+                    state.getMessages(),
+                    state.getBytes(),
+                    state.getFirstSeq(),
+                    Times.format(state.getFirstTimeNanos()),
+                    state.getLastSeq(),
+                    Times.format(state.getLastTimeNanos()),
+                    state.getNumSubjects(),
+                    subjects,
+                    state.getNumDeleted(),
+                    state.getDeletedList(),
+                    state.getConsumerCount());
+        }
+    }
+
+    /** @param active nanoseconds since the origin was last read; -1 for never */
+    record Source(
+            String name,
+            @JsonInclude long lag,
+            @JsonInclude long active,
+            @Nullable ErrorJson error,
+            String filterSubject,
+            List<StreamConfigJson.TransformJson> subjectTransforms) {
+        static Source of(SourceInfo info) {
+            StreamConfigJson.SourceJson source = StreamConfigJson.SourceJson.of(info.getSource());
+            long nowNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+            return new Source(
+                    source.name(),
+                    info.getLag(),
+                    info.getActiveTimeNanos() == 0 ? -1 : Math.max(0, nowNanos - info.getActiveTimeNanos()),
+                    info.hasError() ? ErrorJson.of(info.getError()) : null,
+                    source.filterSubject(),
+                    source.subjectTransforms());
+        }
+    }
+
+    public static StreamInfoJson of(StreamInfo info, ClusterInfo cluster, String domain) {
+        return new StreamInfoJson(
+                StreamConfigJson.of(info.getConfig()),
+                Times.format(info.getCreatedNanos()),
+                State.of(info.getState()),
+                domain,
+                ClusterJson.of(cluster),
+                info.hasMirror() ? Source.of(info.getMirror()) : null,
+                info.getSourcesList().stream().map(Source::of).toList(),
+                Times.now());
+    }
+}
