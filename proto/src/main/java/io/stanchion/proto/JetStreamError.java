@@ -116,6 +116,7 @@ public enum JetStreamError {
     MAX_EXPIRES_TOO_SHORT(10115, 0, 400, "consumer max request expires needs to be >= 1ms"),
     BACKOFF_EXCEEDS_MAX_DELIVER(10116, 0, 400, "max deliver is required to be > length of backoff values"),
     MAX_ACK_PENDING_EXCEEDED(10121, 0, 400, "consumer max ack pending exceeds system limit of {}"),
+    MAX_BATCH_EXCEEDED(10125, 0, 400, "consumer max request batch exceeds server limit of {}"),
     CONSUMER_REPLICAS_EXCEED_STREAM(10126, 0, 400, "consumer config replica count exceeds parent stream"),
     CONSUMER_NAME_HAS_PATH_SEPARATORS(10127, 0, 400, "Consumer name can not contain path separators"),
     FILTER_MISMATCH(10131, 0, 400, "Consumer create request did not match filtered subject from create subject"),

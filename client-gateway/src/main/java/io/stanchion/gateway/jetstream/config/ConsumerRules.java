@@ -2,8 +2,17 @@ package io.stanchion.gateway.jetstream.config;
 
 import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * Validates the configuration of a consumer and fills in its defaults, with the texts of nats-server. The state machine does what depends
@@ -19,7 +28,8 @@ public final class ConsumerRules {
 
     private ConsumerRules() {}
 
-    public static ConsumerConfig complete(ConsumerConfig.Builder config, JetStreamSettings settings) throws ApiException {
+    public static ConsumerConfig complete(ConsumerConfig.Builder config, JetStreamSettings settings)
+            throws ApiException {
         checkName(config.getName());
         checkName(config.getDurableName());
         refuseIf(
@@ -43,7 +53,8 @@ public final class ConsumerRules {
         checkFilters(config);
         checkStart(config);
         refuseIf(
-                !config.getSampleFreq().isEmpty() && !PERCENTAGE.matcher(config.getSampleFreq()).matches(),
+                !config.getSampleFreq().isEmpty()
+                        && !PERCENTAGE.matcher(config.getSampleFreq()).matches(),
                 JetStreamError.INVALID_SAMPLING,
                 "expected a percentage");
         return config.build();
@@ -59,7 +70,10 @@ public final class ConsumerRules {
                 !name.isEmpty() && !Names.isName(name),
                 JetStreamError.INVALID_CONFIG,
                 "consumer name can not contain '.', '*', '>', '\\', '/'");
-        refuseIf(Names.bytes(name) > Names.NAME_BYTES_MAX, JetStreamError.CONSUMER_NAME_TOO_LONG, Integer.toString(Names.NAME_BYTES_MAX));
+        refuseIf(
+                Names.bytes(name) > Names.NAME_BYTES_MAX,
+                JetStreamError.CONSUMER_NAME_TOO_LONG,
+                Integer.toString(Names.NAME_BYTES_MAX));
     }
 
     private static void completeRedelivery(ConsumerConfig.Builder config) throws ApiException {
@@ -68,7 +82,9 @@ public final class ConsumerRules {
             config.setMaxDeliver(-1);
         }
         int backoffs = config.getBackoffNanosCount();
-        refuseIf(config.getMaxDeliver() > 0 && backoffs > config.getMaxDeliver(), JetStreamError.BACKOFF_EXCEEDS_MAX_DELIVER);
+        refuseIf(
+                config.getMaxDeliver() > 0 && backoffs > config.getMaxDeliver(),
+                JetStreamError.BACKOFF_EXCEEDS_MAX_DELIVER);
         refuseIf(
                 backoffs > BACKOFFS_MAX,
                 JetStreamError.CONSUMER_CREATE_FAILED,
@@ -88,8 +104,13 @@ public final class ConsumerRules {
         refuseIf(config.getIdleHeartbeatNanos() > 0, JetStreamError.PULL_WITH_HEARTBEAT);
         refuseIf(config.getFlowControl(), JetStreamError.PULL_WITH_FLOW_CONTROL);
         refuseIf(config.getMaxBatch() < 0, JetStreamError.NEGATIVE_MAX_BATCH);
-        refuseIf(config.getMaxExpiresNanos() != 0 && config.getMaxExpiresNanos() < EXPIRES_NANOS_MIN, JetStreamError.MAX_EXPIRES_TOO_SHORT);
-        refuseIf(batchMax > 0 && config.getMaxBatch() > batchMax, JetStreamError.MAX_BATCH_EXCEEDED, Long.toString(batchMax));
+        refuseIf(
+                config.getMaxExpiresNanos() != 0 && config.getMaxExpiresNanos() < EXPIRES_NANOS_MIN,
+                JetStreamError.MAX_EXPIRES_TOO_SHORT);
+        refuseIf(
+                batchMax > 0 && config.getMaxBatch() > batchMax,
+                JetStreamError.MAX_BATCH_EXCEEDED,
+                Long.toString(batchMax));
         if (config.getMaxWaiting() == 0) {
             config.setMaxWaiting(MAX_WAITING);
         }
@@ -104,7 +125,9 @@ public final class ConsumerRules {
         refuseIf(!subject.isLiteral(), JetStreamError.DELIVER_SUBJECT_HAS_WILDCARDS);
         refuseIf(!SubjectAccess.isDeliverable(subject), JetStreamError.INVALID_DELIVER_SUBJECT);
         refuseIf(config.getMaxWaiting() != 0, JetStreamError.PUSH_WITH_MAX_WAITING);
-        refuseIf(config.getMaxAckPending() > 0 && config.getAckPolicy() == AckPolicy.ACK_NONE, JetStreamError.MAX_ACK_PENDING_WITHOUT_ACKS);
+        refuseIf(
+                config.getMaxAckPending() > 0 && config.getAckPolicy() == AckPolicy.ACK_NONE,
+                JetStreamError.MAX_ACK_PENDING_WITHOUT_ACKS);
         long heartbeat = config.getIdleHeartbeatNanos();
         refuseIf(heartbeat > 0 && heartbeat < HEARTBEAT_NANOS_MIN, JetStreamError.HEARTBEAT_TOO_SHORT);
         refuseIf(config.getFlowControl() && heartbeat == 0, JetStreamError.FLOW_CONTROL_WITHOUT_HEARTBEAT);
@@ -115,9 +138,9 @@ public final class ConsumerRules {
         refuseIf(hasSingle && config.getFilterSubjectsCount() > 0, JetStreamError.BOTH_FILTER_FIELDS);
         List<String> filters = hasSingle ? List.of(config.getFilterSubject()) : config.getFilterSubjectsList();
         refuseIf(
-                filters.size() > Names.SUBJECTS_MAX,
+                Names.areTooMany(filters),
                 JetStreamError.CONSUMER_CREATE_FAILED,
-                "consumer has too many subject filters, maximum allowed is " + Names.SUBJECTS_MAX);
+                "consumer has too many subject filters, " + Names.SUBJECTS_LIMIT);
         refuseIf(filters.contains(""), JetStreamError.EMPTY_FILTER);
         refuseIf(!filters.stream().allMatch(Names::isPattern), JetStreamError.INVALID_CONFIG, "invalid subject");
         refuseIf(!Names.findOverlap(filters).isEmpty(), JetStreamError.FILTERS_OVERLAP);
@@ -128,9 +151,11 @@ public final class ConsumerRules {
         boolean hasSequence = config.getOptStartSeq() > 0;
         boolean hasTime = config.hasOptStartTimeNanos();
         boolean hasFilter = !config.getFilterSubject().isEmpty() || config.getFilterSubjectsCount() > 0;
-        mismatchIf(policy == DeliverPolicy.DELIVER_BY_START_SEQUENCE && !hasSequence, policy, "start sequence is not set");
+        mismatchIf(
+                policy == DeliverPolicy.DELIVER_BY_START_SEQUENCE && !hasSequence, policy, "start sequence is not set");
         mismatchIf(policy == DeliverPolicy.DELIVER_BY_START_TIME && !hasTime, policy, "start time is not set");
-        mismatchIf(policy != DeliverPolicy.DELIVER_BY_START_SEQUENCE && hasSequence, policy, "start sequence is also set");
+        mismatchIf(
+                policy != DeliverPolicy.DELIVER_BY_START_SEQUENCE && hasSequence, policy, "start sequence is also set");
         mismatchIf(policy != DeliverPolicy.DELIVER_BY_START_TIME && hasTime, policy, "start time is also set");
         mismatchIf(policy == DeliverPolicy.DELIVER_LAST_PER_SUBJECT && !hasFilter, policy, "filter subject is not set");
     }
@@ -139,7 +164,8 @@ public final class ConsumerRules {
         if (condition) {
             String words = policy.name().toLowerCase(Locale.ROOT).replace('_', ' ');
             throw new ApiException(
-                    JetStreamError.INVALID_DELIVER_POLICY, "consumer delivery policy is " + words + ", but optional " + problem);
+                    JetStreamError.INVALID_DELIVER_POLICY,
+                    "consumer delivery policy is " + words + ", but optional " + problem);
         }
     }
 }

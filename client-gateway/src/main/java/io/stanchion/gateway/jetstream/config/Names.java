@@ -1,18 +1,30 @@
 package io.stanchion.gateway.jetstream.config;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.MetadataEntry;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
 /** The syntax of the names and subjects in JetStream requests. They come from JSON, where a client can put anything. */
 public final class Names {
     static final int NAME_BYTES_MAX = 255;
     static final int DESCRIPTION_BYTES_MAX = 4096;
     static final int METADATA_BYTES_MAX = 128 << 10;
 
-    /** Checking n subjects for overlaps takes n * n comparisons, here and in the state machine. */
-    static final int SUBJECTS_MAX = 1024;
-
     /** About 146 years. A time plus a duration must fit into 64 bits. */
     public static final long DURATION_NANOS_MAX = 1L << 62;
 
     private static final int SUBJECT_BYTES_MAX = 4096;
+
+    /** Checking n subjects for overlaps takes n * n comparisons, here and in the state machine. */
+    private static final int SUBJECTS_MAX = 1024;
+
+    private static final int ALL_SUBJECTS_BYTES_MAX = 64 << 10;
+
+    static final String SUBJECTS_LIMIT =
+            "maximum allowed is " + SUBJECTS_MAX + " with " + ALL_SUBJECTS_BYTES_MAX + " bytes in total";
 
     private Names() {}
 
@@ -34,13 +46,19 @@ public final class Names {
                 && text.chars().noneMatch(c -> c <= ' ');
     }
 
+    static boolean areTooMany(List<String> patterns) {
+        return patterns.size() > SUBJECTS_MAX
+                || patterns.stream().mapToLong(Names::bytes).sum() > ALL_SUBJECTS_BYTES_MAX;
+    }
+
     /** Two of these patterns that overlap; empty if there are none. */
-    static List<Subject> findOverlap(List<String> patterns) {
-        List<Subject> subjects = patterns.stream().map(Subject::of).toList();
+    static List<String> findOverlap(List<String> patterns) {
+        List<ByteString> subjects =
+                patterns.stream().map(ByteString::copyFromUtf8).toList();
         for (int i = 0; i < subjects.size(); i++) {
             for (int j = i + 1; j < subjects.size(); j++) {
-                if (subjects.get(i).overlaps(subjects.get(j))) {
-                    return List.of(subjects.get(i), subjects.get(j));
+                if (SubjectFilter.overlap(subjects.get(i), subjects.get(j))) {
+                    return List.of(patterns.get(i), patterns.get(j));
                 }
             }
         }
@@ -52,6 +70,8 @@ public final class Names {
     }
 
     static long bytes(List<MetadataEntry> metadata) {
-        return metadata.stream().mapToLong(entry -> bytes(entry.getKey()) + bytes(entry.getValue())).sum();
+        return metadata.stream()
+                .mapToLong(entry -> bytes(entry.getKey()) + bytes(entry.getValue()))
+                .sum();
     }
 }

@@ -2,6 +2,20 @@ package io.stanchion.gateway.jetstream.config;
 
 import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.proto.GoDuration;
+import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.ConsumerLimits;
+import io.stanchion.proto.jetstream.StreamConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
 /** Validates the configuration of a stream and fills in its defaults, with the texts of nats-server. */
 public final class StreamRules {
     private static final int REPLICAS_MAX = 5;
@@ -12,9 +26,9 @@ public final class StreamRules {
     private static final long FIRST_SEQUENCE_MAX = 1L << 62;
 
     private static final Subject EVERYTHING = Subject.of(">");
-    private static final List<Subject> JETSTREAM_API = List.of(Subject.of("$JS.>"), Subject.of("$JSC.>"), Subject.of("$NRG.>"));
+    private static final List<String> JETSTREAM_API = List.of("$JS.>", "$JSC.>", "$NRG.>");
     private static final Subject JETSTREAM_EVENTS = Subject.of("$JS.EVENT.>");
-    private static final Subject SYSTEM_API = Subject.of("$SYS.>");
+    private static final String SYSTEM_API = "$SYS.>";
     private static final Subject SYSTEM_EVENTS = Subject.of("$SYS.ACCOUNT.>");
 
     private final JetStreamSettings settings;
@@ -59,7 +73,9 @@ public final class StreamRules {
         refuseIf(!name.equals(config.getName()), JetStreamError.STREAM_NAME_MISMATCH);
         refuseIf(Names.hasPathSeparator(name), JetStreamError.STREAM_NAME_HAS_PATH_SEPARATORS);
         invalidIf(!Names.isName(name), "stream name is required and can not contain '.', '*', '>', '\\', '/'");
-        invalidIf(Names.bytes(name) > Names.NAME_BYTES_MAX, "stream name is too long, maximum allowed is " + Names.NAME_BYTES_MAX);
+        invalidIf(
+                Names.bytes(name) > Names.NAME_BYTES_MAX,
+                "stream name is too long, maximum allowed is " + Names.NAME_BYTES_MAX);
     }
 
     private StreamConfig complete(StreamConfig.Builder config) throws ApiException {
@@ -74,7 +90,9 @@ public final class StreamRules {
         completeDurations(config);
         checkPolicies(config);
         completeSubjects(config);
-        refuseIf(config.getNumReplicas() > nodes, nodes == 1 ? JetStreamError.REPLICAS_NOT_SUPPORTED : JetStreamError.NO_PEERS);
+        refuseIf(
+                config.getNumReplicas() > nodes,
+                nodes == 1 ? JetStreamError.REPLICAS_NOT_SUPPORTED : JetStreamError.NO_PEERS);
         return config.build();
     }
 
@@ -87,7 +105,9 @@ public final class StreamRules {
 
     private static void completeLimits(StreamConfig.Builder config) throws ApiException {
         invalidIf(config.getNumReplicas() > REPLICAS_MAX, "maximum replicas is " + REPLICAS_MAX);
-        invalidIf(config.getFirstSeq() > FIRST_SEQUENCE_MAX, "first sequence is too large, maximum allowed is " + FIRST_SEQUENCE_MAX);
+        invalidIf(
+                config.getFirstSeq() > FIRST_SEQUENCE_MAX,
+                "first sequence is too large, maximum allowed is " + FIRST_SEQUENCE_MAX);
         config.setNumReplicas(Math.max(1, config.getNumReplicas()))
                 .setMaxConsumers(limit(config.getMaxConsumers()))
                 .setMaxMsgs(limit(config.getMaxMsgs()))
@@ -96,7 +116,8 @@ public final class StreamRules {
                 .setMaxMsgSize((int) limit(config.getMaxMsgSize()));
         ConsumerLimits consumers = config.getConsumerLimits();
         config.setConsumerLimits(ConsumerLimits.newBuilder()
-                .setInactiveThresholdNanos(Math.min(Names.DURATION_NANOS_MAX, Math.max(0, consumers.getInactiveThresholdNanos())))
+                .setInactiveThresholdNanos(
+                        Math.min(Names.DURATION_NANOS_MAX, Math.max(0, consumers.getInactiveThresholdNanos())))
                 .setMaxAckPending(Math.max(0, consumers.getMaxAckPending())));
     }
 
@@ -117,7 +138,8 @@ public final class StreamRules {
         invalidIf(maxAge > 0 && window > maxAge, "duplicates window can not be larger then max age");
         invalidIf(
                 windowMax > 0 && window > windowMax,
-                "duplicates window can not be larger then server limit of " + GoDuration.print(Duration.ofNanos(windowMax)));
+                "duplicates window can not be larger then server limit of "
+                        + GoDuration.print(Duration.ofNanos(windowMax)));
         invalidIf(window > 0 && window < DURATION_NANOS_MIN, "duplicates window needs to be >= 100ms");
         config.setMaxAgeNanos(Math.min(maxAge, Names.DURATION_NANOS_MAX))
                 .setDuplicateWindowNanos(Math.min(window, Names.DURATION_NANOS_MAX));
@@ -131,7 +153,9 @@ public final class StreamRules {
     private static void checkPolicies(StreamConfig.Builder config) throws ApiException {
         invalidIf(config.getDenyPurge() && config.getAllowRollup(), "roll-ups require the purge permission");
         if (config.getDiscardNewPerSubject()) {
-            invalidIf(config.getDiscard() != StreamConfig.Discard.NEW, "discard new per subject requires discard new policy to be set");
+            invalidIf(
+                    config.getDiscard() != StreamConfig.Discard.NEW,
+                    "discard new per subject requires discard new policy to be set");
             invalidIf(config.getMaxMsgsPerSubject() < 0, "discard new per subject requires max msgs per subject > 0");
         }
         invalidIf(config.getMirrorDirect() && !config.hasMirror(), "stream has no mirror but does have mirror direct");
@@ -141,41 +165,42 @@ public final class StreamRules {
         if (config.getSubjectsCount() == 0 && !config.hasMirror() && config.getSourcesCount() == 0) {
             config.addSubjects(config.getName());
         }
-        invalidIf(config.getSubjectsCount() > Names.SUBJECTS_MAX, "stream has too many subjects, maximum allowed is " + Names.SUBJECTS_MAX);
+        invalidIf(Names.areTooMany(config.getSubjectsList()), "stream has too many subjects, " + Names.SUBJECTS_LIMIT);
         for (String subject : config.getSubjectsList()) {
             invalidIf(!Names.isPattern(subject), "invalid subject");
-            checkSubject(Subject.of(subject), config);
+            checkSubject(subject, config);
         }
-        List<Subject> overlap = Names.findOverlap(config.getSubjectsList());
+        List<String> overlap = Names.findOverlap(config.getSubjectsList());
         if (!overlap.isEmpty()) {
             throw new ApiException(
-                    JetStreamError.INVALID_CONFIG, "subject " + quoted(overlap.get(0)) + " overlaps with " + quoted(overlap.get(1)));
+                    JetStreamError.INVALID_CONFIG,
+                    "subject " + GoQuote.quote(overlap.get(0)) + " overlaps with " + GoQuote.quote(overlap.get(1)));
         }
     }
 
-    private void checkSubject(Subject subject, StreamConfig.Builder config) throws ApiException {
+    private void checkSubject(String text, StreamConfig.Builder config) throws ApiException {
+        Subject subject = Subject.of(text);
         if (subject.equals(EVERYTHING)) {
             invalidIf(!config.getNoAck(), "capturing all subjects requires no-ack to be true");
             invalidIf(config.getNumReplicas() != 1, "capturing all subjects requires replicas of 1");
         }
         if (!config.getNoAck()) {
             invalidIf(
-                    JETSTREAM_API.stream().anyMatch(subject::overlaps) && !JETSTREAM_EVENTS.covers(subject),
+                    JETSTREAM_API.stream().anyMatch(api -> SubjectFilter.overlap(api, text))
+                            && !JETSTREAM_EVENTS.covers(subject),
                     "subjects that overlap with jetstream api require no-ack to be true");
             invalidIf(
-                    SYSTEM_API.overlaps(subject) && !SYSTEM_EVENTS.covers(subject),
+                    SubjectFilter.overlap(SYSTEM_API, text) && !SYSTEM_EVENTS.covers(subject),
                     "subjects that overlap with system api require no-ack to be true");
         }
         invalidIf(
                 SubjectAccess.isInternal(subject),
-                "subject " + quoted(subject) + " is reserved for inboxes, NATS Streaming or other servers; choose another subject");
+                "subject " + GoQuote.quote(text)
+                        + " is reserved for inboxes, NATS Streaming or other servers; choose another subject");
         invalidIf(
                 !SubjectAccess.mayCapture(user, subject),
-                "permissions violation for stream subject " + quoted(subject) + "; the user needs the permission to subscribe to it");
-    }
-
-    private static String quoted(Subject subject) {
-        return GoQuote.quote(subject.toString());
+                "permissions violation for stream subject " + GoQuote.quote(text)
+                        + "; the user needs the permission to subscribe to it");
     }
 
     private static void invalidIf(boolean condition, String reason) throws ApiException {

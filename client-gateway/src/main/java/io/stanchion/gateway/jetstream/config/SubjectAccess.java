@@ -1,5 +1,13 @@
 package io.stanchion.gateway.jetstream.config;
 
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * Keeps JetStream from being a way around the permissions of a user, or around the privacy of NATS Streaming. A stream reads the subjects that
  * its creator names, and a consumer or a reply writes to them.
@@ -12,7 +20,8 @@ public final class SubjectAccess {
     private static final List<Subject> BUCKETS = prefixes("$KV.", "$O.");
 
     /** Other servers would take a delivery on these subjects for a request, or for traffic between servers. */
-    private static final List<Subject> NO_DELIVERIES = prefixes("$JS.", "$JSC.", "$SYS.", "_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
+    private static final List<Subject> NO_DELIVERIES =
+            prefixes("$JS.", "$JSC.", "$SYS.", "_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
 
     private SubjectAccess() {}
 
@@ -45,12 +54,14 @@ public final class SubjectAccess {
     /** Whether a user may make a stream store the messages that match this pattern. */
     static boolean mayCapture(Permissions user, Subject pattern) {
         boolean isOwnBucket = startsWithAny(pattern, BUCKETS) && user.publish().permits(pattern);
-        return (isOwnBucket || user.subscribe().permits(pattern)) && !user.subscribe().deniesAnyOf(pattern, null);
+        return (isOwnBucket || user.subscribe().permits(pattern))
+                && !user.subscribe().deniesAnyOf(pattern, null);
     }
 
     /** The recipient of the messages that JetStream sends to a subject that this client has named. */
     public static Recipient recipient(Sender sender, Subject subject) {
         Login login = sender.login();
-        return Recipient.ofJetStream(login, login.isRestricted() && !permissionsOf(sender).publish().permits(subject));
+        return Recipient.ofJetStream(
+                login, login.isRestricted() && !permissionsOf(sender).publish().permits(subject));
     }
 }

@@ -1,5 +1,10 @@
 package io.stanchion.gateway.jetstream.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.proto.command.JetStreamAccountLimits;
+import io.stanchion.proto.jetstream.AccountInfo;
+import io.stanchion.proto.jetstream.AccountUsage;
+
 /** The usage and the limits of an account. */
 public record AccountInfoJson(
         @JsonInclude long memory,
@@ -13,7 +18,10 @@ public record AccountInfoJson(
         Api api) {
 
     /** The requests that this node has answered for the account. */
-    public record Api(@JsonInclude int level, @JsonInclude long total, @JsonInclude long errors) {}
+    public record Api(
+            @JsonInclude int level,
+            @JsonInclude long total,
+            @JsonInclude long errors) {}
 
     /** -1 is unlimited. */
     @JsonInclude
@@ -26,15 +34,15 @@ public record AccountInfoJson(
             long memoryMaxStreamBytes,
             long storageMaxStreamBytes,
             boolean maxBytesRequired) {
-        static Limits of(AccountLimits limits) {
+        static Limits of(JetStreamAccountLimits limits) {
             return new Limits(
-                    limits.hasMaxMemory() ? limits.getMaxMemory() : -1,
-                    limits.hasMaxStorage() ? limits.getMaxStorage() : -1,
-                    limits.hasMaxStreams() ? limits.getMaxStreams() : -1,
-                    limits.hasMaxConsumers() ? limits.getMaxConsumers() : -1,
-                    limits.hasMaxAckPending() ? limits.getMaxAckPending() : -1,
-                    limits.hasMemoryMaxStreamBytes() ? limits.getMemoryMaxStreamBytes() : -1,
-                    limits.hasStorageMaxStreamBytes() ? limits.getStorageMaxStreamBytes() : -1,
+                    limits.getMaxMemory(),
+                    limits.getMaxStorage(),
+                    limits.getMaxStreams(),
+                    limits.getMaxConsumers(),
+                    limits.getMaxAckPending(),
+                    limits.getMemoryMaxStreamBytes(),
+                    limits.getStorageMaxStreamBytes(),
                     limits.getMaxBytesRequired());
         }
     }

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.jetstream.json;
 
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ApiError;
+
 /** Refuses a request with an error of the API. It has no stack trace, because it reports the mistake of a client. */
 public final class ApiException extends Exception {
     private final transient ApiError error;

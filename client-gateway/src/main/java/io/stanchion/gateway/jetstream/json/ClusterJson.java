@@ -1,5 +1,10 @@
 package io.stanchion.gateway.jetstream.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.ReplicaInfo;
+import java.util.List;
+
 /** The Raft group, in the information about a stream or a consumer. */
 public record ClusterJson(String name, String leader, List<Replica> replicas) {
     record Replica(
@@ -10,11 +15,20 @@ public record ClusterJson(String name, String leader, List<Replica> replicas) {
             long lag,
             @JsonInclude String peer) {
         static Replica of(ReplicaInfo info) {
-            return new Replica(info.getName(), info.getCurrent(), info.getOffline(), info.getActiveNanos(), info.getLag(), info.getPeer());
+            return new Replica(
+                    info.getName(),
+                    info.getCurrent(),
+                    info.getOffline(),
+                    info.getActiveNanos(),
+                    info.getLag(),
+                    info.getPeer());
         }
     }
 
     static ClusterJson of(ClusterInfo cluster) {
-        return new ClusterJson(cluster.getName(), cluster.getLeader(), cluster.getReplicasList().stream().map(Replica::of).toList());
+        return new ClusterJson(
+                cluster.getName(),
+                cluster.getLeader(),
+                cluster.getReplicasList().stream().map(Replica::of).toList());
     }
 }

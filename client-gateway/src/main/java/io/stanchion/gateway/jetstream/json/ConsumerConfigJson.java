@@ -3,6 +3,12 @@ package io.stanchion.gateway.jetstream.json;
 import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 import static io.stanchion.proto.JetStreamError.NOT_SUPPORTED;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import java.util.List;
+import java.util.Map;
+
 /** The configuration of a consumer. The components after {@code metadata} are only read, to refuse what this server does not support. */
 public record ConsumerConfigJson(
         String durableName,
@@ -51,7 +57,8 @@ public record ConsumerConfigJson(
                 .setDurableName(durableName)
                 .setName(name)
                 .setDescription(description)
-                .setDeliverPolicy(Fields.constant("deliver_policy", deliverPolicy, ConsumerConfig.DeliverPolicy.values(), DELIVER))
+                .setDeliverPolicy(Fields.constant(
+                        "deliver_policy", deliverPolicy, ConsumerConfig.DeliverPolicy.values(), DELIVER))
                 .setOptStartSeq(Fields.unsigned("opt_start_seq", optStartSeq))
                 .setAckPolicy(Fields.constant("ack_policy", ackPolicy, ConsumerConfig.AckPolicy.values(), ACK))
                 .setAckWaitNanos(ackWait)
@@ -59,7 +66,8 @@ public record ConsumerConfigJson(
                 .addAllBackoffNanos(backoff)
                 .setFilterSubject(filterSubject)
                 .addAllFilterSubjects(filterSubjects)
-                .setReplayPolicy(Fields.constant("replay_policy", replayPolicy, ConsumerConfig.ReplayPolicy.values(), REPLAY))
+                .setReplayPolicy(
+                        Fields.constant("replay_policy", replayPolicy, ConsumerConfig.ReplayPolicy.values(), REPLAY))
                 .setRateLimitBps(Fields.unsigned("rate_limit_bps", rateLimitBps))
                 .setSampleFreq(sampleFreq)
                 .setMaxWaiting(maxWaiting)
@@ -76,7 +84,9 @@ public record ConsumerConfigJson(
                 .setNumReplicas(numReplicas)
                 .setMemStorage(memStorage)
                 .addAllMetadata(Fields.entries(metadata));
-        return optStartTime.isEmpty() ? config : config.setOptStartTimeNanos(Times.parse("opt_start_time", optStartTime));
+        return optStartTime.isEmpty()
+                ? config
+                : config.setOptStartTimeNanos(Times.parse("opt_start_time", optStartTime));
     }
 
     /** The {@code nats} command always sends {@code pause_until}, with the zero time. */

@@ -1,5 +1,11 @@
 package io.stanchion.gateway.jetstream.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.SequenceInfo;
+import org.jspecify.annotations.Nullable;
+
 /** The configuration and the state of a consumer. */
 public record ConsumerInfoJson(
         String streamName,
@@ -16,10 +22,12 @@ public record ConsumerInfoJson(
         boolean pushBound,
         String ts) {
 
-    record Sequences(@JsonInclude long consumerSeq, @JsonInclude long streamSeq, String lastActive) {
+    record Sequences(
+            @JsonInclude long consumerSeq, @JsonInclude long streamSeq, String lastActive) {
         static Sequences of(SequenceInfo info) {
             long activeNanos = info.getLastActiveNanos();
-            return new Sequences(info.getConsumerSeq(), info.getStreamSeq(), activeNanos == 0 ? "" : Times.format(activeNanos));
+            return new Sequences(
+                    info.getConsumerSeq(), info.getStreamSeq(), activeNanos == 0 ? "" : Times.format(activeNanos));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.jetstream.json;
 
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ApiError;
+
 /** The field {@code error} of a response. */
 public record ErrorJson(int code, int errCode, String description) {
     public static ErrorJson of(ApiError error) {
@@ -9,6 +12,7 @@ public record ErrorJson(int code, int errCode, String description) {
 
     /** This object as JSON, for threads that must not load jackson-databind. */
     public String toJson() {
-        return "{\"code\":" + code + ",\"err_code\":" + errCode + ",\"description\":" + FlatJson.quote(description) + "}";
+        return "{\"code\":" + code + ",\"err_code\":" + errCode + ",\"description\":" + FlatJson.quote(description)
+                + "}";
     }
 }

@@ -1,5 +1,13 @@
 package io.stanchion.gateway.jetstream.json;
 
+import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.MetadataEntry;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
 /** Converts the fields that the configurations of streams and consumers have in common. */
 final class Fields {
     private static final String SERVER_METADATA = "_nats.";
@@ -32,7 +40,10 @@ final class Fields {
         return metadata.entrySet().stream()
                 .filter(entry -> !entry.getKey().startsWith(SERVER_METADATA))
                 .sorted(Map.Entry.comparingByKey())
-                .map(entry -> MetadataEntry.newBuilder().setKey(entry.getKey()).setValue(entry.getValue()).build())
+                .map(entry -> MetadataEntry.newBuilder()
+                        .setKey(entry.getKey())
+                        .setValue(entry.getValue())
+                        .build())
                 .toList();
     }
 

@@ -1,5 +1,19 @@
 package io.stanchion.gateway.jetstream.json;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.stanchion.proto.JetStreamError;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /** The fields of a small JSON object, read without jackson-databind, so that an event loop may do it. Nested values are not kept. Immutable. */
 public final class FlatJson {
     /** Requests that are read on an event loop have a few numbers, or a subject. */
@@ -7,7 +21,9 @@ public final class FlatJson {
 
     static final String TRUNCATED = "unexpected EOF";
 
-    private static final JsonFactory FACTORY = JsonFactory.builder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .build();
     private static final Object NESTED = new Object();
     private static final Set<Object> ZERO_VALUES = Set.of(0L, false, "", Times.ZERO);
 
@@ -54,7 +70,8 @@ public final class FlatJson {
         }
         Map<String, Object> fields = new HashMap<>();
         try (JsonParser parser = FACTORY.createParser(json)) {
-            ApiException.refuseIf(parser.nextToken() != JsonToken.START_OBJECT, JetStreamError.INVALID_JSON, "expected an object");
+            ApiException.refuseIf(
+                    parser.nextToken() != JsonToken.START_OBJECT, JetStreamError.INVALID_JSON, "expected an object");
             for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
                 Object value = readValue(parser);
                 if (value != null) {
@@ -70,7 +87,8 @@ public final class FlatJson {
     private static @Nullable Object readValue(JsonParser parser) throws IOException {
         return switch (parser.nextToken()) {
             case VALUE_STRING -> parser.getText();
-            case VALUE_NUMBER_INT -> parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? Long.MAX_VALUE : parser.getLongValue();
+            case VALUE_NUMBER_INT ->
+                parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? Long.MAX_VALUE : parser.getLongValue();
             case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
             case VALUE_NULL -> null;
@@ -85,7 +103,9 @@ public final class FlatJson {
         String reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
         return new ApiException(
                 JetStreamError.INVALID_JSON,
-                e instanceof JsonEOFException ? TRUNCATED : String.valueOf(reason).replaceAll("\\p{Cntrl}", " "));
+                e instanceof JsonEOFException
+                        ? TRUNCATED
+                        : String.valueOf(reason).replaceAll("\\p{Cntrl}", " "));
     }
 
     /** Returns 0 if the field is absent. A number beyond 64 bits counts as the largest one. */

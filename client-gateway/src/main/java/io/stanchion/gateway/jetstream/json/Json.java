@@ -1,5 +1,26 @@
 package io.stanchion.gateway.jetstream.json;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.stanchion.proto.JetStreamError;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Reads and writes the records of the API. Names are in snake case. Unknown fields are ignored, and absent strings, lists and maps are
@@ -14,7 +35,9 @@ public final class Json {
     private static final JsonSetter.Value EMPTY_IF_NULL = JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL);
     private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // clients choose the keys of metadata
-                    .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(TOKENS_MAX)
+                            .build())
                     .build())
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .defaultPropertyInclusion(
@@ -79,7 +102,9 @@ public final class Json {
         @Override
         protected JsonSerializer<Object> computeValue(Class<?> type) {
             try {
-                return MAPPER.getSerializerProviderInstance().findValueSerializer(type).unwrappingSerializer(NameTransformer.NOP);
+                return MAPPER.getSerializerProviderInstance()
+                        .findValueSerializer(type)
+                        .unwrappingSerializer(NameTransformer.NOP);
             } catch (JsonMappingException e) {
                 throw new UncheckedIOException(e);
             }

@@ -3,6 +3,18 @@ package io.stanchion.gateway.jetstream.json;
 import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 import static io.stanchion.proto.JetStreamError.NOT_SUPPORTED;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ConsumerLimits;
+import io.stanchion.proto.jetstream.Placement;
+import io.stanchion.proto.jetstream.Republish;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
+import io.stanchion.proto.jetstream.SubjectTransform;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /** The configuration of a stream, with the fields of nats-server 2.10. */
 public record StreamConfigJson(
         @JsonInclude String name,
@@ -62,12 +74,14 @@ public record StreamConfigJson(
 
     record PlacementJson(String cluster, List<String> tags, String preferred) {
         Placement toProto() throws ApiException {
-            refuseIf(!preferred.isEmpty(), JetStreamError.INVALID_CONFIG, "preferred server not permitted in placement");
+            refuseIf(
+                    !preferred.isEmpty(), JetStreamError.INVALID_CONFIG, "preferred server not permitted in placement");
             return Placement.newBuilder().setCluster(cluster).addAllTags(tags).build();
         }
     }
 
-    record TransformJson(@JsonInclude String src, @JsonInclude String dest) {
+    record TransformJson(
+            @JsonInclude String src, @JsonInclude String dest) {
         static TransformJson of(SubjectTransform transform) {
             return new TransformJson(transform.getSrc(), transform.getDest());
         }
@@ -83,7 +97,11 @@ public record StreamConfigJson(
         }
 
         Republish toProto() {
-            return Republish.newBuilder().setSrc(src).setDest(dest).setHeadersOnly(headersOnly).build();
+            return Republish.newBuilder()
+                    .setSrc(src)
+                    .setDest(dest)
+                    .setHeadersOnly(headersOnly)
+                    .build();
         }
     }
 
@@ -107,13 +125,18 @@ public record StreamConfigJson(
                     source.getOptStartSeq(),
                     source.hasOptStartTimeNanos() ? Times.format(source.getOptStartTimeNanos()) : "",
                     source.getFilterSubject(),
-                    source.getSubjectTransformsList().stream().map(TransformJson::of).toList(),
+                    source.getSubjectTransformsList().stream()
+                            .map(TransformJson::of)
+                            .toList(),
                     null,
                     null);
         }
 
         StreamSource toProto() throws ApiException {
-            refuseIf(external != null && !external.equals(new ExternalJson("", "")), NOT_SUPPORTED, "a source in another account or domain");
+            refuseIf(
+                    external != null && !external.equals(new ExternalJson("", "")),
+                    NOT_SUPPORTED,
+                    "a source in another account or domain");
             refuseIf(consumer != null, NOT_SUPPORTED, "the consumer of a source");
             StreamSource.Builder source = StreamSource.newBuilder()
                     .setName(name)
@@ -182,7 +205,8 @@ public record StreamConfigJson(
         // Always present, because an empty object and none are the same configuration.
         ConsumerLimits.Builder limits = ConsumerLimits.newBuilder();
         if (consumerLimits != null) {
-            limits.setInactiveThresholdNanos(consumerLimits.inactiveThreshold).setMaxAckPending(consumerLimits.maxAckPending);
+            limits.setInactiveThresholdNanos(consumerLimits.inactiveThreshold)
+                    .setMaxAckPending(consumerLimits.maxAckPending);
         }
         return config.setConsumerLimits(limits);
     }

@@ -1,5 +1,16 @@
 package io.stanchion.gateway.jetstream.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.SourceInfo;
+import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.proto.jetstream.StreamState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
 /** The configuration and the state of a stream. */
 public record StreamInfoJson(
         StreamConfigJson config,

@@ -1,5 +1,11 @@
 package io.stanchion.gateway.jetstream.json;
 
+import io.stanchion.proto.JetStreamError;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+
 /** Converts between Unix nanoseconds and RFC 3339. */
 public final class Times {
     /** The zero value of Go, which stands for "never". */
@@ -24,7 +30,9 @@ public final class Times {
             if (time.isBefore(Instant.EPOCH)) {
                 return 0;
             }
-            return time.isAfter(LATEST) ? Long.MAX_VALUE : Duration.between(Instant.EPOCH, time).toNanos();
+            return time.isAfter(LATEST)
+                    ? Long.MAX_VALUE
+                    : Duration.between(Instant.EPOCH, time).toNanos();
         } catch (DateTimeException e) {
             throw new ApiException(JetStreamError.INVALID_JSON, "field " + field + " is not a time in RFC 3339 format");
         }

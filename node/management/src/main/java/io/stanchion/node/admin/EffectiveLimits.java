@@ -1,7 +1,7 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.node.config.syntax.GoDuration;
 import io.stanchion.node.config.syntax.Sizes;
+import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.admin.LimitsInfo;
 import io.stanchion.proto.command.ChannelLimitsProto;
 import io.stanchion.proto.command.OwnLimitsProto;

@@ -2,7 +2,7 @@ package io.stanchion.node.server;
 
 import io.stanchion.node.config.StreamingConfig.ChannelLimits;
 import io.stanchion.node.config.StreamingConfig.Limits;
-import io.stanchion.node.config.syntax.GoDuration;
+import io.stanchion.proto.GoDuration;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import java.time.Duration;
 import java.util.ArrayList;

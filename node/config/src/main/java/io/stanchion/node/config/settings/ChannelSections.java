@@ -2,9 +2,9 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.node.config.StreamingConfig.ChannelLimits;
 import io.stanchion.node.config.syntax.ConfigErrors;
-import io.stanchion.node.config.syntax.GoDuration;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.ValueTypes;
+import io.stanchion.proto.GoDuration;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import java.time.Duration;
 import java.util.ArrayList;

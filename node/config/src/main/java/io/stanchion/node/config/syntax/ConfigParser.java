@@ -6,6 +6,7 @@ import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.syntax.ConfigValue.Scalar;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
+import io.stanchion.proto.GoDuration;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

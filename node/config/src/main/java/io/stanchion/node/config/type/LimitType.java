@@ -1,7 +1,7 @@
 package io.stanchion.node.config.type;
 
 import io.stanchion.node.config.syntax.ConfigValue;
-import io.stanchion.node.config.syntax.GoDuration;
+import io.stanchion.proto.GoDuration;
 import java.time.Duration;
 import java.util.function.Function;
 

@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.command.option;
 
-import io.stanchion.node.config.syntax.GoDuration;
+import io.stanchion.proto.GoDuration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 

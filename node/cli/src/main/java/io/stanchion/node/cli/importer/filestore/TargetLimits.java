@@ -2,7 +2,7 @@ package io.stanchion.node.cli.importer.filestore;
 
 import static io.stanchion.node.admin.HumanFormat.count;
 
-import io.stanchion.node.config.syntax.GoDuration;
+import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;

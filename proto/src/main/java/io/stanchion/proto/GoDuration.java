@@ -1,4 +1,4 @@
-package io.stanchion.node.config.syntax;
+package io.stanchion.proto;
 
 import java.time.Duration;
 import java.util.List;
@@ -55,9 +55,13 @@ public final class GoDuration {
         return OptionalLong.of(text.startsWith("-") ? -nanos : nanos);
     }
 
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
+    }
+
     private static int lengthOfNumber(String text) {
         int end = 0;
-        while (end < text.length() && (Cursor.isDigit(text.charAt(end)) || text.charAt(end) == '.')) {
+        while (end < text.length() && (isDigit(text.charAt(end)) || text.charAt(end) == '.')) {
             end++;
         }
         return end;
@@ -65,7 +69,7 @@ public final class GoDuration {
 
     private static int lengthOfUnit(String text, int start) {
         int end = start;
-        while (end < text.length() && !Cursor.isDigit(text.charAt(end)) && text.charAt(end) != '.') {
+        while (end < text.length() && !isDigit(text.charAt(end)) && text.charAt(end) != '.') {
             end++;
         }
         return end - start;
