@@ -8,11 +8,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** While a majority is available, some publish is acknowledged every few seconds. */
+/** While a majority is available, some request of a kind succeeds every few seconds. */
 public final class AckPause implements Checker {
+    private final String name;
+    private final Action action;
+    private final String success;
+
+    /** For the publishes of NATS Streaming. */
+    public AckPause() {
+        this("ack-pause", Action.PUBLISH, "publish was acknowledged");
+    }
+
+    /** @param success completes the sentence "no ... for 12 s" */
+    public AckPause(String name, Action action, String success) {
+        this.name = name;
+        this.action = action;
+        this.success = success;
+    }
+
     @Override
     public String name() {
-        return "ack-pause";
+        return name;
     }
 
     @Override
@@ -22,7 +38,7 @@ public final class AckPause implements Checker {
         }
         List<Finding> findings = new ArrayList<>();
         List<Event> publishes = input.history()
-                .select(event -> event.action() == Action.PUBLISH && event.phase() != Phase.INFO)
+                .select(event -> event.action() == action && event.phase() != Phase.INFO)
                 .toList();
         Event since = null; // the first publish after the last acknowledgement: an idle publisher is not waiting
         for (Event event : publishes) {
@@ -45,7 +61,7 @@ public final class AckPause implements Checker {
         if (pause >= input.pauseMax().toNanos()) {
             findings.add(new Finding(
                     name(),
-                    String.format(Locale.ROOT, "no publish was acknowledged for %.1f s", pause / 1e9),
+                    String.format(Locale.ROOT, "no %s for %.1f s", success, pause / 1e9),
                     List.of(since, until)));
         }
     }

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault that leaves a majority causes no client errors: no operation fails, times out or hangs, and no session is
+ * A fault that leaves a majority causes no errors at NATS Streaming clients: no operation fails, times out or hangs, and no session is
  * lost. Requests in flight on a broken connection are exempt, because the library cannot know their outcome and the
  * protocol has no retry. Such a publish may also be refused because later publishes have overtaken it. Behind a link, the same
  * applies to requests that were sent during an outage.
@@ -34,7 +34,7 @@ public final class ClientErrors implements Checker {
         List<Finding> findings = new ArrayList<>();
         Disconnects disconnects = Disconnects.in(input.history(), Action.DISCONNECT);
         LinkOutages outages = LinkOutages.in(input);
-        for (Event event : input.history().events()) {
+        for (Event event : input.history().select(one -> !one.action().isJetStream()).toList()) {
             Operation operation = new Operation(event.process(), event.operation());
             if (event.phase() == Phase.INVOKE) {
                 open.put(operation, event);

@@ -45,6 +45,8 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         LIBC,
         /** The nodes are a fault-tolerance group on one data directory, and not a Raft cluster. */
         SHARED_STORE,
+        /** The nodes serve JetStream. */
+        JETSTREAM,
         /** The clients connect to a real nats-server, which is a leaf node of the cluster. */
         HUB,
         /** The clients connect to a real nats-server, of which each node is a leaf node. */
@@ -59,7 +61,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
                 case NETWORKS -> NodeNetworks.skipReason();
                 case LOSSY_LINKS -> LossyLinks.skipReason();
                 case DISKS -> NodeDisks.skipReason();
-                case SHARED_STORE -> Optional.empty();
+                case SHARED_STORE, JETSTREAM -> Optional.empty();
                 case LIBC -> LibcInterposer.skipReason();
                 case HUB, SPOKE, SUPER_CLUSTER, ROUTE -> LinkedServer.skipReason();
             };
@@ -80,6 +82,12 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
 
     public ClusterRequirements ofSize(int size) {
         return new ClusterRequirements(size, parts, settings);
+    }
+
+    public ClusterRequirements and(Part part) {
+        Set<Part> wanted = EnumSet.of(part);
+        wanted.addAll(parts);
+        return new ClusterRequirements(nodes, wanted, settings);
     }
 
     /** With these settings after its own. */

@@ -12,6 +12,7 @@ final class HostResources implements AutoCloseable {
     private @Nullable NodeDisks disks;
     private @Nullable LibcInterposer libc;
     private @Nullable LinkedServer linked;
+    private boolean hasJetStream;
 
     private HostResources(ClusterPlan plan) {
         this.plan = plan;
@@ -48,6 +49,7 @@ final class HostResources implements AutoCloseable {
         if (needs.has(ClusterRequirements.Part.LIBC)) {
             libc = LibcInterposer.create(plan);
         }
+        hasJetStream = needs.has(ClusterRequirements.Part.JETSTREAM);
         linked = needs.linkKind().map(LinkedServer::start).orElse(null);
     }
 
@@ -56,7 +58,7 @@ final class HostResources implements AutoCloseable {
     }
 
     String configurationOf(NodePlan node) {
-        return (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node))) + plan.configurationOf(node);
+        return (hasJetStream ? "jetstream: enabled\n" : "") + (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node))) + plan.configurationOf(node);
     }
 
     ProcessEnvironment environmentOf(NodePlan node) {

@@ -22,5 +22,25 @@ public enum Action {
     /** A node was measured. */
     SAMPLE,
     /** The heap of a node was measured after a full garbage collection. */
-    HEAP
+    HEAP,
+    /** A JetStream publish. Its PubAck has the sequence. A message with an ID may be sent several times. */
+    STREAM_PUBLISH,
+    /** A JetStream consumer, which is the party, has delivered a message. */
+    STREAM_DELIVER,
+    /** A JetStream ack. It is a request if it asks for an answer. */
+    STREAM_ACK,
+    /** In this and the next three, the channel is a key, the message is its value, and the sequence is its revision. */
+    KV_GET,
+    KV_PUT,
+    /** A compare-and-set. If the key has another revision than expected, it fails with that revision. */
+    KV_UPDATE,
+    /** A watch has seen a revision. */
+    KV_WATCH,
+    /** After the load, a client waits until its JetStream consumers have caught up. */
+    DRAIN;
+
+    /** Whether the action belongs to the JetStream workload. */
+    public boolean isJetStream() {
+        return compareTo(STREAM_PUBLISH) >= 0;
+    }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.history;
 
+import io.stanchion.chaos.bench.sizing.Phase;
 import java.util.Locale;
 import java.util.function.Consumer;
 
@@ -11,7 +12,8 @@ import java.util.function.Consumer;
  * @param process who writes; within a process, {@code operation} joins the phases of one operation
  * @param party the writer of a publish, the subscription of a delivery, the node of a sample
  * @param counter the number of a message among those of its writer
- * @param value of a delivery: the message's timestamp; of a sample or a heap: bytes
+ * @param value of a delivery: the message's timestamp; of a sample or a heap: bytes; of a pulled message: when its pull began; of a
+ *     compare-and-set: the expected revision
  * @param flagged of a delivery: it carried the redelivered flag
  */
 public record Event(
@@ -33,6 +35,9 @@ public record Event(
 
     /** The prefix of a delivery's note that contains the redelivery count. */
     public static final String COUNT = "count ";
+
+    /** The note of a PubAck that reports a duplicate. */
+    public static final String DUPLICATE = "duplicate";
 
     /** Creates an event with the current time and no details. */
     public static Event now(String process, Phase phase, Action action, long operation) {
@@ -80,6 +85,10 @@ public record Event(
             draft.value = timestamp;
             draft.flagged = redelivered;
         });
+    }
+
+    public Event atSequence(long whichSequence) {
+        return with(draft -> draft.sequence = whichSequence);
     }
 
     public Event withNote(String what) {
@@ -157,6 +166,9 @@ public record Event(
         }
         if (sequence != NONE) {
             line.append(" sequence ").append(sequence);
+        }
+        if (action == Action.KV_UPDATE) {
+            line.append(" expecting ").append(value);
         }
         if (flagged) {
             line.append(" redelivered");

@@ -79,6 +79,7 @@ final class Report {
         lines.add("| delivered to queue groups | " + sum(roundTotals -> roundTotals.delivered(DeliveryPath.QUEUE_GROUP))
                 + " |");
         lines.add("| flagged as redelivered | " + sum(RoundTotals::redelivered) + " |");
+        lines.add("| successful JetStream requests | " + sum(RoundTotals::jetStreamRequests) + " |");
         lines.add(
                 "| findings of lost messages | " + sum(roundTotals -> roundTotals.findingsOf("lost-messages")) + " |");
         lines.add("| findings of duplicates | " + sum(roundTotals -> roundTotals.findingsOf("duplicate-messages"))

@@ -1,5 +1,8 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.checker.jetstream.JetStreamCheckers;
+import io.stanchion.chaos.cluster.ClusterRequirements;
+import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -65,6 +68,7 @@ final class Round {
                         new HistoryWriter(settings.directory().resolve("controller" + History.SUFFIX), "controller");
                 ProcessCluster cluster = ProcessCluster.startFor(
                         nemesis.requirements()
+                                .and(ClusterRequirements.Part.JETSTREAM)
                                 .andSettings(
                                         Limits.OF_WORKLOAD.toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
                         settings.plan().variant())) {
@@ -151,6 +155,12 @@ final class Round {
         loadEnded.countDown();
         for (ClientProcess client : clients) {
             client.awaitAnswer("stopped", settings.readyMax());
+        }
+        for (ClientProcess client : clients) {
+            client.requestDrain();
+        }
+        for (ClientProcess client : clients) {
+            client.awaitAnswer("drained", JetStreamWorkload.DRAIN_LIMIT.plus(settings.readyMax()));
         }
         Quiescence quiescence = new Quiescence(settings.directory(), REST_NANOS);
         Duration limit = cluster.isLinked() ? REST_LIMIT_BEHIND_LINK : REST_LIMIT;
@@ -245,6 +255,7 @@ final class Round {
                 Limits.OF_WORKLOAD,
                 settings.pauseMax());
         findings.addAll(Checkers.check(input));
+        findings.addAll(JetStreamCheckers.check(input));
         return Verdict.of(settings, input, findings, (System.nanoTime() - beginNanos) / 1_000_000_000);
     }
 

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param seconds the whole round, start and checks included
  * @param majorityKept whether the fault left a majority all the time
  * @param deliveredByPath deliveries, in the order of {@link DeliveryPath}
+ * @param jetStreamRequests those that have succeeded
  * @param pausesMillis for each fault, the longest time without a publish acknowledgement until the cluster had
  *     recovered
  * @param findings the name of the checker, for each finding
@@ -29,6 +30,7 @@ record RoundTotals(
         long refused,
         List<Long> deliveredByPath,
         long redelivered,
+        long jetStreamRequests,
         List<Long> pausesMillis,
         List<String> findings) {
     private static final String NOTHING = "-";
@@ -69,6 +71,7 @@ record RoundTotals(
                         refused,
                         join(deliveredByPath),
                         redelivered,
+                        jetStreamRequests,
                         join(pausesMillis),
                         join(findings))
                 .map(String::valueOf)
@@ -89,8 +92,9 @@ record RoundTotals(
                 Long.parseLong(fields[9]),
                 split(fields[10]).map(Long::parseLong).toList(),
                 Long.parseLong(fields[11]),
-                split(fields[12]).map(Long::parseLong).toList(),
-                split(fields[13]).toList());
+                Long.parseLong(fields[12]),
+                split(fields[13]).map(Long::parseLong).toList(),
+                split(fields[14]).toList());
     }
 
     private static String join(List<?> parts) {

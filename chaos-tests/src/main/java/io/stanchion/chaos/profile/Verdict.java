@@ -1,5 +1,6 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.bench.sizing.Phase;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.Publishes.Publish;
@@ -60,6 +61,9 @@ record Verdict(RoundSettings settings, RoundTotals totals, List<ReportedFinding>
                         .toList(),
                 input.history()
                         .select(event -> event.action() == Action.DELIVER && event.flagged())
+                        .count(),
+                input.history()
+                        .select(event -> event.action().isJetStream() && event.phase() == Phase.OK)
                         .count(),
                 Pauses.of(input.history()),
                 findings.stream().map(Finding::checker).toList());

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.workload;
 
+import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.History;
@@ -19,9 +20,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client process with permanent subscribers, writers, a transient subscriber, and a client with short sessions. Reads
- * the commands {@code stop} (publishing) and {@code quit} from standard input, and answers {@code ready} and
- * {@code stopped}. Exits with its parent, at the end of the input.
+ * A client process with permanent subscribers, writers, a transient subscriber, a client with short sessions, and the
+ * {@link JetStreamWorkload}. Reads the commands {@code stop} (publishing), {@code drain} and {@code quit} from standard input, and answers
+ * {@code ready}, {@code stopped} and {@code drained}. Exits with its parent, at the end of the input.
  */
 public final class ClientMain {
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(40);
@@ -75,6 +76,8 @@ public final class ClientMain {
     }
 
     private void run() throws IOException, InterruptedException {
+        JetStreamWorkload jetStream = new JetStreamWorkload(plan, history, stopped);
+        jetStream.start();
         open();
         System.out.println("ready");
         Thread publishing = new Thread(this::publishAll, "publish");
@@ -91,6 +94,11 @@ public final class ClientMain {
         }
         BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
         for (String order = orders.readLine(); order != null && !order.equals("quit"); order = orders.readLine()) {
+            if (order.equals("drain")) {
+                jetStream.drain();
+                System.out.println("drained");
+                continue;
+            }
             omits.set(false);
             stopped.set(true);
             publishing.join();

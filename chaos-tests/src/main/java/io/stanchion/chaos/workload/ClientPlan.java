@@ -43,7 +43,7 @@ public record ClientPlan(
         return "client-" + number;
     }
 
-    Duration timeout() {
+    public Duration timeout() {
         return Duration.ofSeconds(timeoutSeconds);
     }
 

@@ -74,7 +74,16 @@ public final class ClientProcess implements AutoCloseable {
 
     /** The writers finish, and subscribers acknowledge everything from now on. The answer is {@code stopped}. */
     public void requestStop() throws IOException {
-        orders.write("stop\n");
+        send("stop");
+    }
+
+    /** The JetStream consumers catch up, once the writers of all clients have stopped. The answer is {@code drained}. */
+    public void requestDrain() throws IOException {
+        send("drain");
+    }
+
+    private void send(String order) throws IOException {
+        orders.write(order + "\n");
         orders.flush();
     }
 
@@ -86,8 +95,7 @@ public final class ClientProcess implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         try {
-            orders.write("quit\n");
-            orders.flush();
+            send("quit");
         } catch (IOException e) {
             process.destroyForcibly(); // it is gone, or as good as gone
         }

@@ -30,6 +30,7 @@ class ChaosSummaryTest {
                     0,
                     List.of(100L, 100L, 100L),
                     4,
+                    40,
                     List.of(800L),
                     List.of()));
         }

@@ -23,6 +23,7 @@ class RoundTableTest {
             0,
             List.of(100L, 250L, 50L),
             5,
+            40,
             List.of(700L, 1200L),
             List.of());
     private static final RoundTotals FAILED = new RoundTotals(
@@ -37,6 +38,7 @@ class RoundTableTest {
             1,
             List.of(200L, 200L, 100L),
             6,
+            50,
             List.of(9000L),
             List.of("lost-messages", "ack-pause"));
 

@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
  * What one node has on its own disk, read while the node is down: no data can come from another node.
  *
  * @param channels without those for dead letters, which hold copies of messages
+ * @param streams those of JetStream, with the messages that are not removed
  * @param deadLetters in the order of their channels
  */
 public record NodeStore(
-        String node, Map<String, StoredChannel> channels, List<StoredMessage> deadLetters, StoredDigest digest) {
+        String node, Map<String, StoredChannel> channels, Map<String, StoredChannel> streams, List<StoredMessage> deadLetters, StoredDigest digest) {
     private static final String DEAD = "dead.";
+    private static final StoredChannel EMPTY = new StoredChannel(1, 0, List.of());
 
     /** Of all that is stored, messages and other state, as of a log index. */
     public record StoredDigest(long index, Digest digest) {}
@@ -49,12 +51,18 @@ public record NodeStore(
 
     public NodeStore {
         channels = Map.copyOf(channels);
+        streams = Map.copyOf(streams);
         deadLetters = List.copyOf(deadLetters);
     }
 
     /** Empty if the node does not have the channel. */
     public StoredChannel channel(String name) {
-        return channels.getOrDefault(name, new StoredChannel(1, 0, List.of()));
+        return channels.getOrDefault(name, EMPTY);
+    }
+
+    /** Empty if the node does not have the stream. */
+    public StoredChannel stream(String name) {
+        return streams.getOrDefault(name, EMPTY);
     }
 
     /**
@@ -63,6 +71,7 @@ public record NodeStore(
     public static NodeStore read(String node, Path dataDirectory) throws IOException {
         AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
         Map<String, StoredChannel> channels = new TreeMap<>();
+        Map<String, StoredChannel> streams = new TreeMap<>();
         List<StoredMessage> deadLetters = new ArrayList<>();
         StoredDigest digest;
         try (Store store = Store.open(dataDirectory, StoreSettings.defaults(), Encryption.off(), fault::set)) {
@@ -90,7 +99,7 @@ public record NodeStore(
         if (fault.get() != null) {
             throw new IOException("the store of node " + node + " can't be read", fault.get());
         }
-        return new NodeStore(node, channels, deadLetters, digest);
+        return new NodeStore(node, channels, streams, deadLetters, digest);
     }
 
     private static @Nullable MessageStamp stampOf(byte[] record) {

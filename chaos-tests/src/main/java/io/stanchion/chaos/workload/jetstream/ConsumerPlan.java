@@ -1,0 +1,64 @@
+package io.stanchion.chaos.workload.jetstream;
+
+import io.nats.client.api.AckPolicy;
+import io.nats.client.api.ConsumerConfiguration;
+import io.stanchion.chaos.workload.ClientPlan;
+import io.stanchion.chaos.workload.MessageStamp;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A durable consumer of the workload, with explicit acks.
+ *
+ * @param writer the only writer whose messages pass the filter, or {@link #ANY_WRITER}
+ */
+public record ConsumerPlan(String name, String stream, int writer) {
+    static final int ANY_WRITER = -1;
+
+    /** All client processes pull from each of these. */
+    static final List<ConsumerPlan> PULL = List.of(
+            new ConsumerPlan("pull", Streams.LOG, ANY_WRITER), new ConsumerPlan("workers", Streams.JOBS, ANY_WRITER));
+
+    private static final Duration ACK_WAIT = Duration.ofSeconds(2);
+
+    public static List<ConsumerPlan> all() {
+        return Stream.concat(
+                        PULL.stream(), IntStream.range(0, ClientPlan.PROCESSES).mapToObj(ConsumerPlan::pushTo))
+                .toList();
+    }
+
+    /** The push consumer of a client process. It has the messages of the next process, which prefers another node. */
+    static ConsumerPlan pushTo(int process) {
+        return new ConsumerPlan("push-" + process, Streams.LOG, (process + 1) % ClientPlan.PROCESSES);
+    }
+
+    /** The name in the history of the ordered consumer of a client process, which reads all of {@link Streams#LOG}. */
+    public static String orderedOf(int process) {
+        return "ordered-" + process;
+    }
+
+    /** The name in the history of the watch of a client process, which reads all keys. */
+    public static String watchOf(int process) {
+        return "watch-" + process;
+    }
+
+    public boolean isPull() {
+        return PULL.contains(this);
+    }
+
+    public boolean matches(MessageStamp message) {
+        return writer == ANY_WRITER || writer == message.writer();
+    }
+
+    ConsumerConfiguration toConfiguration() {
+        return ConsumerConfiguration.builder()
+                .durable(name)
+                .ackPolicy(AckPolicy.Explicit)
+                .ackWait(ACK_WAIT)
+                .filterSubject(writer == ANY_WRITER ? null : Streams.subjectOf(stream, writer))
+                .deliverSubject(isPull() ? null : "deliver." + name)
+                .build();
+    }
+}

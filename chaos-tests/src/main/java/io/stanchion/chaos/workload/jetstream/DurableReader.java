@@ -1,0 +1,131 @@
+package io.stanchion.chaos.workload.jetstream;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.nats.client.Connection;
+import io.nats.client.ConsumerContext;
+import io.nats.client.FetchConsumeOptions;
+import io.nats.client.FetchConsumer;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.Message;
+import io.nats.client.api.ConsumerInfo;
+import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.history.Action;
+import io.stanchion.chaos.history.Event;
+import java.io.IOException;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.concurrent.Executor;
+
+/**
+ * Receives the messages of a durable consumer. While the load runs, it ignores or rejects some first deliveries. Half of its acks ask for an
+ * answer. Messages come on one thread: that of the pulls, or one of the library.
+ */
+final class DurableReader {
+    private static final Logger log = LoggerFactory.getLogger(DurableReader.class);
+    private static final int IGNORED_PERCENT = 3;
+    private static final int REJECTED_PERCENT = 3;
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final FetchConsumeOptions PULL =
+            FetchConsumeOptions.builder().maxMessages(4).expiresIn(1_000).build();
+
+    private final ConsumerPlan plan;
+    private final Connection connection;
+    private final JetStreamOptions options;
+    private final Recorder recorder;
+    private final Random random;
+    private final AtomicBoolean stopped;
+
+    DurableReader(
+            ConsumerPlan plan,
+            Connection connection,
+            JetStreamOptions options,
+            Recorder recorder,
+            long seed,
+            AtomicBoolean stopped) {
+        this.plan = plan;
+        this.connection = connection;
+        this.options = options;
+        this.recorder = recorder;
+        this.random = new Random(seed);
+        this.stopped = stopped;
+    }
+
+    /** Creates the consumer unless it exists, and receives until the process exits. */
+    void start(Executor threads) throws IOException, JetStreamApiException {
+        ConsumerContext consumer =
+                connection.getStreamContext(plan.stream(), options).createOrUpdateConsumer(plan.toConfiguration());
+        if (plan.isPull()) {
+            threads.execute(() -> pullForever(consumer));
+        } else {
+            connection
+                    .createDispatcher(message -> {
+                        if (message.isJetStream()) {
+                            onMessage(message, Event.NONE);
+                        }
+                    })
+                    .subscribe(plan.toConfiguration().getDeliverSubject());
+        }
+    }
+
+    /** Whether the server says that all messages are acknowledged. */
+    boolean isDone() throws IOException, JetStreamApiException {
+        ConsumerInfo info = connection.jetStreamManagement(options).getConsumerInfo(plan.stream(), plan.name());
+        return info.getNumPending() == 0 && info.getNumAckPending() == 0;
+    }
+
+    /** Each pull has an inbox of its own, so its messages were sent after the pull began. */
+    private void pullForever(ConsumerContext consumer) {
+        while (!Thread.currentThread().isInterrupted()) {
+            long beginNanos = System.nanoTime();
+            try (FetchConsumer pull = consumer.fetch(PULL)) {
+                for (Message message = pull.nextMessage(); message != null; message = pull.nextMessage()) {
+                    onMessage(message, beginNanos);
+                }
+            } catch (Exception e) {
+                log.debug("a pull from {} has failed", plan.name(), e);
+            }
+            LockSupport.parkNanos(beginNanos + RETRY_NANOS - System.nanoTime());
+        }
+    }
+
+    private void onMessage(Message message, long pullNanos) {
+        long sequence = message.metaData().streamSequence();
+        boolean isRedelivered = message.metaData().deliveredCount() > 1;
+        recorder.note(
+                Action.STREAM_DELIVER,
+                event -> Recorder.withStampOf(message.getData(), event)
+                        .on(plan.stream(), plan.name())
+                        .stored(sequence, pullNanos, isRedelivered));
+        int percentile = random.nextInt(100);
+        if (isRedelivered || stopped.get() || percentile >= IGNORED_PERCENT + REJECTED_PERCENT) {
+            acknowledge(message, sequence);
+        } else if (percentile < REJECTED_PERCENT) {
+            message.nak();
+        }
+    }
+
+    private void acknowledge(Message message, long sequence) {
+        UnaryOperator<Event> details =
+                event -> event.on(plan.stream(), plan.name()).atSequence(sequence);
+        if (random.nextBoolean()) {
+            recorder.note(Action.STREAM_ACK, details);
+            message.ack();
+            return;
+        }
+        Recorder.Request request = recorder.invoke(Action.STREAM_ACK, details);
+        var unused = connection
+                .requestWithTimeout(message.getReplyTo(), "+ACK".getBytes(US_ASCII), options.getRequestTimeout())
+                .thenAccept(answer -> {
+                    if (!answer.isStatusMessage()) {
+                        request.append(Phase.OK, UnaryOperator.identity());
+                    }
+                });
+    }
+}

@@ -1,0 +1,247 @@
+package io.stanchion.chaos.workload.jetstream;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.PushSubscribeOptions;
+import io.nats.client.api.ConsumerConfiguration;
+import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.cluster.Await;
+import io.stanchion.chaos.history.Action;
+import io.stanchion.chaos.history.HistoryWriter;
+import io.stanchion.chaos.workload.ClientPlan;
+import io.stanchion.chaos.workload.Connections;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.nats.client.Subscription;
+
+/**
+ * The JetStream clients of one client process. Requests start at a fixed rate, each on a thread of its own, so they continue while a node is
+ * silent. The main thread of the process calls the methods.
+ *
+ * <p>The main connection fails over to other nodes. Half of the Key-Value requests use connections that are pinned to one node, so that every node
+ * gets requests whenever it accepts clients.
+ */
+public final class JetStreamWorkload {
+    /** How long {@link #drain} tries. */
+    public static final Duration DRAIN_LIMIT = Duration.ofSeconds(60);
+
+    private static final Logger log = LoggerFactory.getLogger(JetStreamWorkload.class);
+
+    /** One JetStream request starts for this many NATS Streaming publishes. */
+    private static final int PUBLISHES_PER_REQUEST = 5;
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+
+    private final ClientPlan plan;
+    private final AtomicBoolean stopped;
+    private final Recorder recorder;
+    private final Random random;
+    private final JetStreamOptions options;
+    private final Connection connection;
+    private final StreamPublisher logPublisher;
+    private final StreamPublisher jobPublisher;
+    private final KeyValueClient keyValue;
+    private final List<KeyValueClient> pinned = new CopyOnWriteArrayList<>();
+    private final List<DurableReader> readers = new ArrayList<>();
+    private final AtomicLong lastOrdered = new AtomicLong();
+    private final AtomicLong lastWatched = new AtomicLong();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    /** A step that needs the server. */
+    @FunctionalInterface
+    private interface Step<T> {
+        T run() throws IOException, JetStreamApiException, InterruptedException;
+    }
+
+    /**
+     * Connects, and creates the streams. Waits until the server serves JetStream.
+     *
+     * @param stopped becomes true at the end of the load
+     */
+    public JetStreamWorkload(ClientPlan plan, HistoryWriter history, AtomicBoolean stopped)
+            throws IOException, InterruptedException {
+        this.plan = plan;
+        this.stopped = stopped;
+        recorder = new Recorder(history, stopped);
+        random = new Random(plan.seed());
+        options = JetStreamOptions.builder()
+                .requestTimeout(plan.timeout().dividedBy(2))
+                .build();
+        String name = plan.name() + "-jetstream";
+        connection = Nats.connectReconnectOnConnect(Connections.options(name, plan.urls())
+                .connectionListener((source, change) -> recorder.note(
+                        Action.CONNECTION_EVENT, event -> event.on("", name).withNote(String.valueOf(change))))
+                .build());
+        keyValue = untilSuccess(() -> {
+            Streams.create(connection, options);
+            return new KeyValueClient(connection, options, plan.number(), recorder);
+        });
+        logPublisher = new StreamPublisher(connection.jetStream(options), Streams.LOG, plan.number(), recorder);
+        jobPublisher = new StreamPublisher(connection.jetStream(options), Streams.JOBS, plan.number(), recorder);
+    }
+
+    /** Starts the consumers, and then the load. */
+    public void start() throws InterruptedException {
+        for (ConsumerPlan consumer : ConsumerPlan.PULL) {
+            startReader(consumer);
+        }
+        startReader(ConsumerPlan.pushTo(plan.number()));
+        untilSuccess(this::subscribeOrdered);
+        untilSuccess(() -> {
+            keyValue.watch(ConsumerPlan.watchOf(plan.number()), lastWatched::set);
+            return keyValue;
+        });
+        // The list of each process begins with the node of its number.
+        for (int i = 0; plan.number() + i < plan.urls().size(); i += ClientPlan.PROCESSES) {
+            int index = i;
+            var unused = threads.submit(() -> pinned.add(connectPinned(index)));
+        }
+        threads.execute(this::requestAll);
+    }
+
+    private void startReader(ConsumerPlan consumer) throws InterruptedException {
+        DurableReader reader = new DurableReader(consumer, connection, options, recorder, random.nextLong(), stopped);
+        readers.add(untilSuccess(() -> {
+            reader.start(threads);
+            return reader;
+        }));
+    }
+
+    private Subscription subscribeOrdered() throws IOException, JetStreamApiException {
+        return connection
+                .jetStream(options)
+                .subscribe(
+                        null,
+                        connection.createDispatcher(),
+                        this::onOrdered,
+                        false,
+                        PushSubscribeOptions.builder()
+                                .stream(Streams.LOG)
+                                .ordered(true)
+                                .configuration(ConsumerConfiguration.builder()
+                                        .flowControl(HEARTBEAT)
+                                        .build())
+                                .build());
+    }
+
+    private void onOrdered(Message message) {
+        long sequence = message.metaData().streamSequence();
+        recorder.note(
+                Action.STREAM_DELIVER,
+                event -> Recorder.withStampOf(message.getData(), event)
+                        .on(Streams.LOG, ConsumerPlan.orderedOf(plan.number()))
+                        .atSequence(sequence));
+        lastOrdered.set(sequence);
+    }
+
+    /** Blocks until the node accepts clients, which a standby server may never do. */
+    private KeyValueClient connectPinned(int index) throws IOException, InterruptedException {
+        Connection toOneNode = Nats.connectReconnectOnConnect(
+                Connections.options(plan.name() + "-pinned", List.of(plan.urls().get(index)))
+                        .ignoreDiscoveredServers()
+                        .reconnectWait(RETRY_INTERVAL)
+                        .build());
+        int writer = ClientPlan.PROCESSES + plan.number() + index;
+        return untilSuccess(() -> new KeyValueClient(toOneNode, options, writer, recorder));
+    }
+
+    private void requestAll() {
+        List<Runnable> cycle = List.of(
+                logPublisher::publishWithId,
+                () -> anyKeyValue().get(anyKey()),
+                () -> anyKeyValue().put(anyKey()),
+                logPublisher::publishWithoutId,
+                () -> anyKeyValue().getAndCompareAndSet(anyKey()),
+                jobPublisher::publishWithoutId,
+                () -> anyKeyValue().get(anyKey()),
+                () -> logPublisher.repeat(random),
+                () -> anyKeyValue().compareAndSet(anyKey()),
+                () -> anyKeyValue().get(anyKey()));
+        long intervalNanos = TimeUnit.SECONDS.toNanos(PUBLISHES_PER_REQUEST) / plan.perSecond();
+        for (int i = 0; !stopped.get(); i++) {
+            threads.execute(cycle.get(i % cycle.size()));
+            LockSupport.parkNanos(intervalNanos);
+        }
+    }
+
+    private KeyValueClient anyKeyValue() {
+        List<KeyValueClient> connected =
+                pinned.stream().filter(KeyValueClient::isConnected).toList();
+        return connected.isEmpty() || random.nextBoolean() ? keyValue : connected.get(random.nextInt(connected.size()));
+    }
+
+    private String anyKey() {
+        return Streams.KEYS.get(random.nextInt(Streams.KEYS.size()));
+    }
+
+    /**
+     * Waits until the consumers of this process have all messages of the load. Call it after all processes have stopped. It keeps writing
+     * meanwhile, because an ordered consumer notices a lost message only when the next one arrives.
+     */
+    public void drain() {
+        Recorder.Request request = recorder.invoke(Action.DRAIN, UnaryOperator.identity());
+        long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
+        while (System.nanoTime() - deadline < 0) {
+            if (tryDrain()) {
+                request.append(Phase.OK, UnaryOperator.identity());
+                return;
+            }
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        }
+    }
+
+    private boolean tryDrain() {
+        long sequence = logPublisher.publishWithoutId();
+        long revision = keyValue.put(anyKey());
+        return keyValue.get(anyKey())
+                && sequence > 0
+                && revision > 0
+                && Await.tryUntil(
+                        options.getRequestTimeout().dividedBy(2),
+                        () -> lastOrdered.get() >= sequence && lastWatched.get() >= revision && areReadersDone());
+    }
+
+    private boolean areReadersDone() {
+        try {
+            for (DurableReader reader : readers) {
+                if (!reader.isDone()) {
+                    LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException | JetStreamApiException e) {
+            log.debug("no information about a consumer", e);
+            return false;
+        }
+    }
+
+    /** The controller of the round limits the time. */
+    private static <T> T untilSuccess(Step<T> step) throws InterruptedException {
+        while (true) {
+            try {
+                return step.run();
+            } catch (IOException | JetStreamApiException e) {
+                log.warn("JetStream is not ready: {}", e.toString());
+                TimeUnit.MILLISECONDS.sleep(RETRY_INTERVAL.toMillis());
+            }
+        }
+    }
+}
