@@ -1,0 +1,132 @@
+package io.stanchion.gateway.jetstream;
+
+/**
+ * The acks of one user for one consumer that an event loop has read in its current iteration. They go to the leader as one request. Owned by
+ * that event loop until then.
+ */
+final class AckBatch {
+    private static final int ACKS_MAX = 4096;
+
+    /** Finding the batch of an ack takes linear time. */
+    private static final int BATCHES_MAX = 32;
+
+    /** The heap that a waiting answer takes besides its subjects. */
+    private static final int ANSWER_BYTES = 128;
+
+    private static final FastThreadLocal<List<AckBatch>> OPEN = new FastThreadLocal<>() {
+        @Override
+        protected List<AckBatch> initialValue() {
+            return new ArrayList<>();
+        }
+    };
+    private static final Runnable SEND_ALL = AckBatch::sendAll;
+
+    private final JetStreamContext context;
+    private final Responses responses;
+    private final String stream;
+    private final String consumer;
+    private final Login login;
+    private final Charge charge;
+    private final ConsumerRequest.Builder request = ConsumerRequest.newBuilder();
+    private final List<Answer> answers = new ArrayList<>();
+    private long[] plain = new long[4];
+    private int plainCount;
+
+    private record Answer(ReplyAddress replyTo, Subject ackSubject, long sequence) {}
+
+    private AckBatch(JetStreamContext context, Responses responses, String stream, String consumer, Sender sender) {
+        this.context = context;
+        this.responses = responses;
+        this.stream = stream;
+        this.consumer = consumer;
+        this.login = sender.login();
+        this.charge = context.newCharge(sender);
+    }
+
+    /** The open batch of this thread. The caller adds one ack, and then calls {@link #sendAllSoon}. */
+    @SuppressWarnings("ReferenceEquality") // each account has one context
+    static AckBatch of(JetStreamContext context, Responses responses, String stream, String consumer, Sender sender) {
+        List<AckBatch> open = OPEN.get();
+        Login login = sender.login();
+        for (int i = open.size() - 1; i >= 0; i--) {
+            AckBatch batch = open.get(i);
+            if (batch.context == context
+                    && batch.consumer.equals(consumer)
+                    && batch.stream.equals(stream)
+                    && batch.login.user().equals(login.user())
+                    && batch.plainCount + batch.request.getAcksCount() < ACKS_MAX) {
+                return batch;
+            }
+        }
+        if (open.size() == BATCHES_MAX) {
+            sendAll();
+        }
+        AckBatch batch = new AckBatch(context, responses, stream, consumer, sender);
+        open.add(batch);
+        return batch;
+    }
+
+    /** Sends the batches of this thread at the end of its iteration; at once if it is no event loop. */
+    static void sendAllSoon() {
+        if (!EventLoopIteration.runOnceAtEnd(SEND_ALL)) {
+            sendAll();
+        }
+    }
+
+    /** Sends the batches of this thread, so that its next request does not overtake them. */
+    static void sendAll() {
+        List<AckBatch> open = OPEN.get();
+        while (!open.isEmpty()) {
+            open.remove(0).send();
+        }
+    }
+
+    void addPlain(long sequence) {
+        if (plainCount == plain.length) {
+            plain = Arrays.copyOf(plain, 2 * plainCount);
+        }
+        plain[plainCount++] = sequence;
+    }
+
+    void add(ConsumerAck ack) {
+        request.addAcks(ack);
+    }
+
+    /** If the user has too many open requests, the ack counts without an answer. */
+    void answerAfterCommit(ReplyAddress replyTo, Subject ackSubject, long sequence) {
+        if (charge.tryResize(charge.bytes() + ANSWER_BYTES + replyTo.subject().heapBytes() + ackSubject.heapBytes())) {
+            answers.add(new Answer(replyTo, ackSubject, sequence));
+        }
+    }
+
+    private void send() {
+        Arrays.sort(plain, 0, plainCount);
+        int next = 0;
+        while (next < plainCount) {
+            long first = plain[next];
+            long last = first;
+            while (next < plainCount && plain[next] <= last + 1) {
+                last = plain[next++];
+            }
+            request.addAcked(first).addAcked(last - first);
+        }
+        if (!answers.isEmpty() && request.getAcksCount() == 0) {
+            request.addAcks(ConsumerAck.getDefaultInstance()); // makes the leader commit at once
+        }
+        context.leader().call(context.newRequest(login).setConsumer(request.setStream(stream).setConsumer(consumer)).build(), answers.isEmpty() ? reply -> {} : this::answer);
+    }
+
+    private void answer(LeaderReply reply) {
+        charge.release();
+        if (reply.getFailure() != LeaderReply.Failure.NONE) {
+            return; // the outcome is unknown
+        }
+        for (Answer answer : answers) {
+            if (reply.getConsumer().getNoResponders()) {
+                responses.sendNoResponders(answer.replyTo, answer.ackSubject);
+            } else if (answer.sequence <= reply.getConsumer().getDeliveredUntil()) {
+                responses.send(answer.replyTo, new byte[0]);
+            }
+        }
+    }
+}

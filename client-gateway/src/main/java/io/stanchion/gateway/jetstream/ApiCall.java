@@ -1,0 +1,200 @@
+package io.stanchion.gateway.jetstream;
+
+/**
+ * One request of the JSON API, from its arrival to its response. It is charged to its user all that time. The thread that brings the request
+ * starts the call; all further steps run on the thread {@code jetstream-api}, one after the other.
+ */
+final class ApiCall {
+    private static final Logger log = LoggerFactory.getLogger(ApiCall.class);
+
+    /** The heap that a call takes besides its subjects and its body. */
+    private static final int OVERHEAD_BYTES = 1024;
+
+    /** The body is also kept as a command, and as the bytes of a log entry. */
+    private static final int BODY_COPIES = 3;
+
+    private final ApiContext context;
+    private final JetStreamContext service;
+    private final Endpoint.Match match;
+    private final @Nullable ReplyAddress replyTo;
+    private final Login login;
+    private final Permissions permissions;
+    private final long source;
+    private final @Nullable LinkSender link;
+    private final long linkEpoch;
+    private final Charge charge;
+    private byte[] body = {};
+
+    /** A part of the work on a call. It ends with a response, an exception, or a request to the log or the leader. */
+    @FunctionalInterface
+    interface Step<T> {
+        void run(T input) throws ApiException;
+    }
+
+    ApiCall(ApiContext context, Endpoint.Match match, Message request) {
+        Sender sender = Objects.requireNonNull(request.sender());
+        this.context = context;
+        this.service = context.service();
+        this.match = match;
+        this.replyTo = ReplyAddress.of(request);
+        this.login = sender.login();
+        this.permissions = SubjectAccess.permissionsOf(sender);
+        this.source = sender.source();
+        this.link = Caller.linkOf(request);
+        this.linkEpoch = link == null ? 0 : link.epoch();
+        this.charge = service.newCharge(sender);
+    }
+
+    /** The handler sees the effects of the acks and messages that the client has sent before the request. */
+    void start(Message request, Step<ApiCall> handler) {
+        context.counters().onRequest();
+        int bytes = request.content().readableBytes();
+        long subjectBytes = request.subject().length() + (replyTo == null ? 0 : replyTo.subject().length());
+        if (bytes > ChunkedBuffer.SMALL_BYTES_MAX) {
+            fail(JetStreamError.MESSAGE_TOO_LARGE.toProto());
+        } else if (Headers.requireLaterApi(request)) {
+            fail(JetStreamError.API_LEVEL_REQUIRED.toProto());
+        } else if (!charge.tryResize(OVERHEAD_BYTES + BODY_COPIES * (subjectBytes + bytes))) {
+            fail(JetStreamError.UNAVAILABLE.toProto());
+        } else {
+            body = Headers.bodyOf(request);
+            AckBatch.sendAll();
+            service.resources().publishers().afterSilentPublishes(request, () -> execute(handler, this));
+        }
+    }
+
+    private <T> void execute(Step<T> step, T input) {
+        service.resources().execute(() -> {
+            try {
+                step.run(input);
+            } catch (ApiException e) {
+                fail(e.error());
+            } catch (RuntimeException e) {
+                log.error("a JetStream request has failed endpoint={} account={}", endpoint(), service.account(), e);
+                fail(JetStreamError.UNAVAILABLE.toProto());
+            }
+        });
+    }
+
+    ApiContext context() {
+        return context;
+    }
+
+    Endpoint endpoint() {
+        return match.endpoint();
+    }
+
+    String stream() {
+        return argument(0);
+    }
+
+    String consumer() {
+        return argument(1);
+    }
+
+    String filter() {
+        return argument(2);
+    }
+
+    /** Empty if the subject has none. */
+    private String argument(int index) {
+        return index < match.arguments().size() ? match.arguments().get(index) : "";
+    }
+
+    Login login() {
+        return login;
+    }
+
+    Permissions permissions() {
+        return permissions;
+    }
+
+    long source() {
+        return source;
+    }
+
+    byte[] body() {
+        return body;
+    }
+
+    /** The fields of a request that may have no body. */
+    FlatJson options() throws ApiException {
+        return FlatJson.isJson(body) ? FlatJson.read(body) : FlatJson.NONE;
+    }
+
+    void requireEmptyBody() throws ApiException {
+        ApiException.refuseIf(!FlatJson.isEmpty(body), JetStreamError.EMPTY_REQUEST_EXPECTED);
+    }
+
+    /** Asks the leader about the stream in the subject. The next step runs only if the reply has no error. */
+    void query(Query.Builder query, Step<QueryReply> next) {
+        service.leader().call(service.newRequest(login).setRead(query.setStream(stream())).build(), reply -> {
+            if (reply.getFailure() != LeaderReply.Failure.NONE) {
+                fail(JetStreamError.UNAVAILABLE.toProto());
+            } else if (reply.getRead().hasError()) {
+                fail(reply.getRead().getError());
+            } else if (charge.tryResize(charge.bytes() + reply.getSerializedSize())) {
+                execute(next, reply.getRead());
+            } else {
+                fail(JetStreamError.RESOURCES_EXHAUSTED.with(
+                        "no memory for a response of " + reply.getSerializedSize() + " bytes; send fewer requests at once, or raise STANCHION_HEAP"));
+            }
+        });
+    }
+
+    /** Appends a command for the stream in the subject. The next step runs only if the reply has no error. */
+    void append(StreamCommand.Builder command, Step<StreamReply> next) {
+        command.setAccount(service.account()).setName(stream()).setUser(login.user()).setSource(source);
+        append(CommandProto.newBuilder().setStream(command), reply -> {
+            if (reply.getStream().hasError()) {
+                throw new ApiException(reply.getStream().getError());
+            }
+            next.run(reply.getStream());
+        });
+    }
+
+    /** The next step runs only if the log has not refused the command. */
+    void append(CommandProto.Builder command, Step<ReplyProto> next) {
+        service.log().append(ReplicatedLog.NO_CHANNEL, command.setLinkEpoch(linkEpoch).build(), reply -> {
+            if (reply.hasRefusal()) {
+                onRefused(reply.getRefusal());
+            } else {
+                execute(next, reply);
+            }
+        });
+    }
+
+    private void onRefused(Refusal reason) {
+        int heldBytes = (int) charge.bytes();
+        charge.release(); // the refusal for a link may be dropped
+        Runnable send = () -> fail(JetStreamError.ofRefusal(reason));
+        if (link == null) {
+            send.run();
+        } else {
+            context.refusals().send(link, linkEpoch, reason, heldBytes, send);
+        }
+    }
+
+    /** Runs the next step when the reachable nodes listen on the subjects of the streams that are committed now. */
+    void afterCatalogUpdate(Step<LeaderReply> next) {
+        LeaderRequest barrier = service.newRequest(login).setBarrier(CatalogBarrier.getDefaultInstance()).build();
+        service.leader().call(barrier, reply -> execute(next, reply));
+    }
+
+    /** Ends the call with one JSON object that has the components of all parts. */
+    void respond(Record... parts) {
+        if (replyTo == null) {
+            charge.release();
+        } else {
+            context.responses().send(replyTo, Json.write(endpoint().type(), parts), charge);
+        }
+    }
+
+    private void fail(ApiError error) {
+        context.counters().onError();
+        charge.release();
+        if (replyTo != null) {
+            context.responses().send(replyTo, endpoint().failure(error));
+        }
+    }
+}

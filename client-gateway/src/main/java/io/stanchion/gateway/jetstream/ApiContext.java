@@ -1,0 +1,14 @@
+package io.stanchion.gateway.jetstream;
+
+/** What the handlers of API requests share in one account. */
+record ApiContext(
+        JetStreamContext service,
+        String domain,
+        Responses responses,
+        FencedRefusals refusals,
+        Advisories advisories,
+        ApiCounters counters) {
+    ApiContext(JetStreamContext service, String domain, Responses responses, FencedRefusals refusals, Advisories advisories) {
+        this(service, domain, responses, refusals, advisories, new ApiCounters());
+    }
+}

@@ -1,0 +1,25 @@
+package io.stanchion.gateway.jetstream;
+
+/** The API requests about the account and the cluster. Runs on the thread {@code jetstream-api}. */
+final class ClusterApi {
+    record StepDownRequest(@Nullable Preference placement) {}
+
+    record Preference(String preferred) {}
+
+    private ClusterApi() {}
+
+    static void accountInfo(ApiCall call) {
+        ApiContext context = call.context();
+        call.query(Query.newBuilder().setAccountInfo(AccountQuery.getDefaultInstance()), reply -> {
+            ApiCounters counters = context.counters();
+            AccountInfoJson.Api api = new AccountInfoJson.Api(Headers.API_LEVEL, counters.requests(), counters.errors());
+            call.respond(AccountInfoJson.of(reply.getAccount(), context.domain(), api));
+        });
+    }
+
+    static void stepDown(ApiCall call) throws ApiException {
+        Preference placement = FlatJson.isJson(call.body()) ? Json.read(call.body(), StepDownRequest.class).placement() : null;
+        StepDownQuery.Builder query = StepDownQuery.newBuilder().setConsumer(call.consumer()).setPreferred(placement == null ? "" : placement.preferred());
+        call.query(Query.newBuilder().setStepDown(query), reply -> call.respond(Success.TRUE));
+    }
+}

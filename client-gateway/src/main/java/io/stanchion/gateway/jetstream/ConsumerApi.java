@@ -1,0 +1,122 @@
+package io.stanchion.gateway.jetstream;
+
+import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
+
+/** The API requests about consumers. Runs on the thread {@code jetstream-api}. */
+final class ConsumerApi {
+    private static final int GENERATED_NAME_LENGTH = 8;
+
+    record PutRequest(String streamName, @Nullable ConsumerConfigJson config, String action, boolean pedantic) {}
+
+    record Consumers(@JsonInclude List<?> consumers) {}
+
+    private ConsumerApi() {}
+
+    static void put(ApiCall call) throws ApiException {
+        PutRequest request = Json.read(call.body(), PutRequest.class);
+        refuseIf(request.pedantic, JetStreamError.NOT_SUPPORTED, "pedantic");
+        refuseIf(!request.streamName.equals(call.stream()), JetStreamError.STREAM_NAME_MISMATCH);
+        if (request.config == null) {
+            throw new ApiException(JetStreamError.CONSUMER_CONFIG_REQUIRED);
+        }
+        JetStreamContext service = call.context().service();
+        ConsumerConfig config = ConsumerRules.complete(withSubjectNames(call, request.config.toProto()), service.settings().get());
+        Recipient recipient = config.getDeliverSubject().isEmpty()
+                ? Recipient.ofJetStream(call.login(), false)
+                : SubjectAccess.recipient(call.login(), call.permissions(), Subject.of(config.getDeliverSubject()));
+        put(call, PutConsumerProto.newBuilder()
+                        .setAccount(service.account())
+                        .setStream(call.stream())
+                        .setName(config.getName().isEmpty() ? Nuid.next().substring(0, GENERATED_NAME_LENGTH) : config.getName())
+                        .setConfig(config)
+                        .setAction(actionOf(request.action))
+                        .setRequester(recipient.toRequester())
+                        .setSource(call.source()));
+    }
+
+    /** Permissions are written against the name and the filter in the subject, so the body must not name others. */
+    private static ConsumerConfig.Builder withSubjectNames(ApiCall call, ConsumerConfig.Builder config) throws ApiException {
+        String durable = config.getDurableName();
+        if (call.consumer().isEmpty()) {
+            refuseIf(!durable.isEmpty(), JetStreamError.EPHEMERAL_WITH_DURABLE_NAME);
+            return config;
+        }
+        refuseIf(call.endpoint() == Endpoint.DURABLE_CREATE && durable.isEmpty(), JetStreamError.DURABLE_NAME_NOT_SET);
+        refuseIf(!durable.isEmpty() && !durable.equals(call.consumer()), JetStreamError.DURABLE_NAME_MISMATCH);
+        refuseIf(
+                call.endpoint() == Endpoint.DURABLE_CREATE && !config.getName().isEmpty() && !config.getName().equals(durable),
+                JetStreamError.DURABLE_AND_NAME_DIFFER);
+        if (!call.filter().isEmpty()) {
+            refuseIf(config.getFilterSubjectsCount() > 0, JetStreamError.MULTIPLE_FILTERS_IN_SUBJECT);
+            refuseIf(!call.filter().equals(config.getFilterSubject()), JetStreamError.FILTER_MISMATCH);
+        }
+        return config.setName(call.consumer());
+    }
+
+    private static PutConsumerProto.Action actionOf(String word) throws ApiException {
+        return switch (word) {
+            case "" -> PutConsumerProto.Action.CREATE_OR_UPDATE;
+            case "create" -> PutConsumerProto.Action.CREATE;
+            case "update" -> PutConsumerProto.Action.UPDATE;
+            default -> throw new ApiException(JetStreamError.INVALID_JSON, "unknown action " + GoQuote.quote(word));
+        };
+    }
+
+    /** A deliver subject may change only while it has no listener. The log does not know that, so it refuses the first attempt. */
+    private static void put(ApiCall call, PutConsumerProto.Builder put) {
+        call.append(CommandProto.newBuilder().setPutConsumer(put), applied -> {
+            ConsumerCommandReply reply = applied.getConsumer();
+            String bound = reply.getDeliverSubject();
+            if (!reply.hasError()) {
+                respondWithInfo(call, ConsumerQuery.newBuilder().setName(put.getName()).setAsCreated(reply.getCreated()));
+            } else if (!bound.isEmpty()
+                    && put.getUnboundSubject().isEmpty()
+                    && !call.context().service().router().hasInterest(Subject.of(bound))) {
+                put(call, put.setUnboundSubject(bound));
+            } else {
+                throw new ApiException(reply.getError());
+            }
+        });
+    }
+
+    static void info(ApiCall call) throws ApiException {
+        call.requireEmptyBody();
+        respondWithInfo(call, ConsumerQuery.newBuilder().setName(call.consumer()));
+    }
+
+    private static void respondWithInfo(ApiCall call, ConsumerQuery.Builder query) {
+        call.query(Query.newBuilder().setConsumerInfo(query), reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster())));
+    }
+
+    static void names(ApiCall call) throws ApiException {
+        list(call, ListQuery.newBuilder().setLimit(Paging.NAMES_MAX).setNamesOnly(true), QueryReply::getNamesList);
+    }
+
+    static void list(ApiCall call) throws ApiException {
+        list(call, ListQuery.newBuilder().setLimit(Paging.INFOS_MAX), reply -> reply.getConsumersList().stream()
+                .map(info -> ConsumerInfoJson.of(info, reply.getCluster()))
+                .toList());
+    }
+
+    private static void list(ApiCall call, ListQuery.Builder query, Function<QueryReply, List<?>> entriesOf) throws ApiException {
+        query.setOffset(Paging.offsetOf(call.options()));
+        call.query(Query.newBuilder().setConsumers(query), reply -> {
+            List<?> entries = entriesOf.apply(reply);
+            call.respond(Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), entries.size()), new Consumers(entries));
+        });
+    }
+
+    static void delete(ApiCall call) throws ApiException {
+        call.requireEmptyBody();
+        DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder()
+                .setAccount(call.context().service().account())
+                .setStream(call.stream())
+                .setName(call.consumer());
+        call.append(CommandProto.newBuilder().setDeleteConsumer(delete), applied -> {
+            if (applied.getConsumer().hasError()) {
+                throw new ApiException(applied.getConsumer().getError());
+            }
+            call.respond(Success.TRUE);
+        });
+    }
+}

@@ -1,0 +1,103 @@
+package io.stanchion.gateway.jetstream;
+
+/** Answers direct gets with the stored message or a status. Works on the threads that bring the request and the leader's reply. Thread-safe. */
+final class DirectGets {
+    private static final ByteString NO_HEADERS = ByteString.copyFromUtf8("NATS/1.0\r\n");
+    private static final ByteString END_OF_HEADERS = ByteString.copyFromUtf8("\r\n\r\n");
+    private static final String BAD_REQUEST = "408 Bad Request";
+    private static final String OVERLOADED = "429 Too Many Requests";
+
+    private final JetStreamContext context;
+    private final Responses responses;
+
+    private record Get(String stream, MessageSelection selection, Subject subject, ReplyAddress replyTo, Charge charge) {}
+
+    DirectGets(JetStreamContext context, Responses responses) {
+        this.context = context;
+        this.responses = responses;
+    }
+
+    /** @param path the stream, and perhaps the subject whose last message is wanted */
+    void onRequest(Message request, String path) {
+        ReplyAddress replyTo = ReplyAddress.of(request);
+        if (replyTo == null) {
+            return;
+        }
+        if (Headers.requireLaterApi(request)) {
+            responses.sendStatus(replyTo, Responses.API_LEVEL_REQUIRED);
+            return;
+        }
+        int dot = path.indexOf('.');
+        try {
+            MessageSelection selection = select(Headers.smallBodyOf(request), dot < 0 ? "" : path.substring(dot + 1));
+            if (selection.isEmpty()) {
+                responses.sendStatus(replyTo, "408 Empty Request");
+                return;
+            }
+            Charge charge = context.newCharge(Objects.requireNonNull(request.sender()));
+            Get get = new Get(dot < 0 ? path : path.substring(0, dot), selection, request.subject(), replyTo, charge);
+            AckBatch.sendAll();
+            context.resources().publishers().afterSilentPublishes(request, () -> ask(get));
+        } catch (ApiException e) {
+            responses.sendStatus(replyTo, statusOf(e.error()));
+        }
+    }
+
+    private static MessageSelection select(byte[] body, String subject) throws ApiException {
+        MessageSelection selection = MessageSelection.of(FlatJson.isEmpty(body) ? FlatJson.NONE : FlatJson.read(body));
+        if (subject.isEmpty()) {
+            return selection;
+        }
+        ApiException.refuseIf(!selection.isEmpty() || !Names.isPattern(subject), JetStreamError.BAD_REQUEST);
+        return new MessageSelection(MessageQuery.newBuilder().setLastBySubject(subject).build(), selection.withHeaders());
+    }
+
+    private static String statusOf(ApiError error) {
+        return switch (JetStreamError.of(error)) {
+            case NO_MESSAGE_FOUND -> "404 Message Not Found";
+            case INVALID_JSON -> "408 Malformed Request";
+            case BAD_REQUEST -> BAD_REQUEST;
+            case NOT_SUPPORTED -> BAD_REQUEST + " - " + JetStreamError.describe(error);
+            default -> "500 " + JetStreamError.describe(error);
+        };
+    }
+
+    private void ask(Get get) {
+        Query.Builder query = Query.newBuilder().setStream(get.stream).setMessage(get.selection.query().toBuilder().setDirect(true));
+        context.leader().call(context.newRequest(get.replyTo.recipient().login()).setRead(query).build(), reply -> onReply(get, reply));
+    }
+
+    private void onReply(Get get, LeaderReply reply) {
+        QueryReply read = reply.getRead();
+        if (reply.getFailure() != LeaderReply.Failure.NONE) {
+            responses.sendStatus(get.replyTo, statusOf(JetStreamError.UNAVAILABLE.toProto()));
+        } else if (!read.hasError()) {
+            send(get, read.getMessage());
+        } else if (JetStreamError.of(read.getError()) == JetStreamError.STREAM_NOT_FOUND) {
+            responses.sendNoResponders(get.replyTo, get.subject);
+        } else {
+            responses.sendStatus(get.replyTo, statusOf(read.getError()));
+        }
+    }
+
+    /** The connection of the client limits the small messages that wait for it. A large one must reserve its memory. */
+    private void send(Get get, StoredMessage message) {
+        ByteString headers = get.selection.withHeaders() ? headersOf(get.stream, message) : ByteString.EMPTY;
+        int bytes = headers.size() + message.getData().size();
+        if (bytes > ChunkedBuffer.SMALL_BYTES_MAX && !get.charge.tryResize(bytes)) {
+            responses.sendStatus(get.replyTo, OVERLOADED);
+        } else {
+            responses.sendMessage(get.replyTo, headers.size(), headers.concat(message.getData()), get.charge);
+        }
+    }
+
+    /** A publisher can send any bytes as headers. They are left out unless they end like a header block. */
+    private static ByteString headersOf(String stream, StoredMessage message) {
+        ByteString stored = message.getHeaders();
+        return (stored.endsWith(END_OF_HEADERS) ? stored.substring(0, stored.size() - 2) : NO_HEADERS)
+                .concat(ByteString.copyFromUtf8("Nats-Stream: " + stream + "\r\nNats-Subject: "))
+                .concat(message.getSubject())
+                .concat(ByteString.copyFromUtf8("\r\nNats-Sequence: " + message.getSequence() + "\r\nNats-Time-Stamp: "
+                        + Times.format(message.getTimeNanos()) + "\r\n\r\n"));
+    }
+}

@@ -1,0 +1,25 @@
+package io.stanchion.gateway.jetstream;
+
+/**
+ * The dependencies of the JetStream service of one account. The suppliers are called on any thread, and must not block.
+ *
+ * @param cluster the Raft group as this node knows it, with all members
+ */
+public record JetStreamContext(
+        String account,
+        Router router,
+        StreamLog log,
+        LeaderCalls leader,
+        Timers timers,
+        Supplier<JetStreamSettings> settings,
+        Supplier<ClusterInfo> cluster,
+        JetStreamResources resources) {
+
+    LeaderRequest.Builder newRequest(Login login) {
+        return LeaderRequest.newBuilder().setAccount(account).setUser(login.user());
+    }
+
+    Charge newCharge(Sender sender) {
+        return resources.newCharge(ClientMemory.Owner.of(account, sender.user(), sender.source()));
+    }
+}

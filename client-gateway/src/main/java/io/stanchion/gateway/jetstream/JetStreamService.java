@@ -1,0 +1,97 @@
+package io.stanchion.gateway.jetstream;
+
+/**
+ * The JetStream service of one node for the clients of one account. Thread-safe.
+ *
+ * <p>It listens on the subjects of the streams that the replica of this node knows. Whether a stream or a consumer exists is always the
+ * answer of the leader, because the replica may be behind.
+ */
+public final class JetStreamService implements AutoCloseable {
+    private final JetStreamContext context;
+    private final String domain;
+    private final Responses responses;
+    private final Advisories advisories;
+    private final ApiSubjects api;
+    private final PullRequests pulls;
+    private final PublishContext publishing;
+
+    // Guarded by this object
+    private final List<Interest> apiInterests = new ArrayList<>();
+    private final Map<String, StreamInterests> streams = new HashMap<>();
+    private boolean isClosed;
+
+    /** The domain is read once, from the settings. */
+    public JetStreamService(JetStreamContext context) {
+        FencedRefusals refusals = new FencedRefusals(context.log());
+        this.context = context;
+        this.domain = context.settings().get().getDomain();
+        this.responses = new Responses(context.router(), context.timers());
+        this.advisories = new Advisories(context, domain);
+        this.pulls = new PullRequests(context, responses);
+        this.api = new ApiSubjects(new ApiContext(context, domain, responses, refusals, advisories), pulls);
+        this.publishing = new PublishContext(
+                context.account(), domain, context.router(), context.log(), refusals, responses, context.resources().publishers());
+    }
+
+    /** Tells the clients of an account without JetStream so, until the result is closed. */
+    public static Interest refuse(Router router) {
+        return router.subscribe(ApiSubjects.patternOf(ApiSubjects.PREFIX), null, Scope.NODE, request -> ApiSubjects.refuse(router, request));
+    }
+
+    public synchronized void start() {
+        apiInterests.addAll(api.subscribe());
+    }
+
+    /** A stream was created or updated. The next publish on any thread sees its subjects. */
+    public synchronized void onStream(StreamConfig config) {
+        if (!isClosed) {
+            streams.computeIfAbsent(config.getName(), this::newStream).update(config);
+        }
+    }
+
+    private StreamInterests newStream(String name) {
+        return new StreamInterests(
+                context.router(), name, new StreamCapture(publishing, name), new AckRequests(context, responses, pulls, name));
+    }
+
+    public synchronized void onStreamDeleted(String name) {
+        StreamInterests deleted = streams.remove(name);
+        if (deleted != null) {
+            deleted.close();
+        }
+    }
+
+    public synchronized Set<String> streamNames() {
+        return Set.copyOf(streams.keySet());
+    }
+
+    /** Publishes an advisory soon, if it has a subscriber or a stream. Does not block. */
+    public void publish(Advisory advisory) {
+        advisories.publish(advisory);
+    }
+
+    /** The API requests that this node has received. Pulls and direct gets do not count. */
+    public long requests() {
+        return api.counters().requests();
+    }
+
+    /** Those of the {@link #requests} that have failed. */
+    public long errors() {
+        return api.counters().errors();
+    }
+
+    /** Whether no response is waiting for a reconnecting client. */
+    public boolean hasAnsweredAll() {
+        return responses.areSent();
+    }
+
+    /** Stops accepting requests and messages. Those that are under way are still answered. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        apiInterests.forEach(Interest::close);
+        apiInterests.clear();
+        streams.values().forEach(StreamInterests::close);
+        streams.clear();
+    }
+}

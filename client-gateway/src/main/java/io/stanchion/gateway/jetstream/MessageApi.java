@@ -1,0 +1,60 @@
+package io.stanchion.gateway.jetstream;
+
+/** The API requests that read or remove the messages of a stream. Runs on the thread {@code jetstream-api}. */
+final class MessageApi {
+    record Purged(boolean success, @JsonInclude long purged) {}
+
+    record Found(MessageJson message) {}
+
+    record MessageJson(String subject, long seq, String hdrs, String data, String time) {}
+
+    private MessageApi() {}
+
+    static void get(ApiCall call) throws ApiException {
+        ApiException.refuseIf(FlatJson.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
+        MessageSelection selection = MessageSelection.of(FlatJson.read(call.body()));
+        ApiException.refuseIf(selection.isEmpty(), JetStreamError.BAD_REQUEST);
+        call.query(Query.newBuilder().setMessage(selection.query()), reply -> {
+            StoredMessage message = reply.getMessage();
+            call.respond(new Found(new MessageJson(
+                    message.getSubject().toStringUtf8(),
+                    message.getSequence(),
+                    selection.withHeaders() ? base64(message.getHeaders()) : "",
+                    base64(message.getData()),
+                    Times.format(message.getTimeNanos()))));
+        });
+    }
+
+    private static String base64(ByteString bytes) {
+        return Base64.getEncoder().encodeToString(bytes.toByteArray());
+    }
+
+    /** The option {@code no_erase} makes no difference: the store frees the bytes of a deleted message later. */
+    static void delete(ApiCall call) throws ApiException {
+        ApiException.refuseIf(FlatJson.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
+        long sequence = FlatJson.read(call.body()).unsigned("seq");
+        call.append(StreamCommand.newBuilder().setDeleteMessage(sequence), reply -> call.respond(Success.TRUE));
+    }
+
+    static void purge(ApiCall call) throws ApiException {
+        FlatJson options = call.options();
+        PurgeProto.Builder purge = PurgeProto.newBuilder()
+                .setFilter(Names.filterOf(options, "filter"))
+                .setSequence(options.unsigned("seq"))
+                .setKeep(options.unsigned("keep"));
+        ApiException.refuseIf(purge.getSequence() > 0 && purge.getKeep() > 0, JetStreamError.BAD_REQUEST);
+        purge(call, purge, 0);
+    }
+
+    /** A large purge takes several log entries. */
+    private static void purge(ApiCall call, PurgeProto.Builder purge, long purgedBefore) {
+        call.append(StreamCommand.newBuilder().setPurge(purge), reply -> {
+            long purged = purgedBefore + reply.getPurged();
+            if (reply.hasResume()) {
+                purge(call, purge.setResume(reply.getResume()), purged);
+            } else {
+                call.respond(new Purged(true, purged));
+            }
+        });
+    }
+}

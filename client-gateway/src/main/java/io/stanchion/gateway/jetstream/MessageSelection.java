@@ -1,0 +1,29 @@
+package io.stanchion.gateway.jetstream;
+
+/** The message that a get asks for, through the JSON API or as a direct get. */
+record MessageSelection(MessageQuery query, boolean withHeaders) {
+    private static final List<String> OF_BATCHES = List.of("batch", "max_bytes", "multi_last", "up_to_seq", "up_to_time");
+
+    /** Refuses fields that exclude each other as a bad request. */
+    static MessageSelection of(FlatJson request) throws ApiException {
+        request.refuseUnsupported(OF_BATCHES);
+        MessageQuery.Builder query = MessageQuery.newBuilder()
+                .setSeq(request.unsigned("seq"))
+                .setLastBySubject(Names.filterOf(request, "last_by_subj"))
+                .setNextBySubject(Names.filterOf(request, "next_by_subj"));
+        String start = request.text("start_time");
+        if (!start.isEmpty()) {
+            query.setStartTimeNanos(Times.parse("start_time", start));
+        }
+        boolean hasStart = query.getSeq() > 0 || query.hasStartTimeNanos();
+        ApiException.refuseIf(
+                (query.getSeq() > 0 && query.hasStartTimeNanos())
+                        || (!query.getLastBySubject().isEmpty() && (hasStart || !query.getNextBySubject().isEmpty())),
+                JetStreamError.BAD_REQUEST);
+        return new MessageSelection(query.build(), !request.flag("no_hdr"));
+    }
+
+    boolean isEmpty() {
+        return query.getSerializedSize() == 0;
+    }
+}

@@ -1,0 +1,84 @@
+package io.stanchion.gateway.jetstream;
+
+/**
+ * Reads pull requests and passes them to the leader, which sends the messages. This class sends only the statuses that the leader cannot know.
+ * Runs on the thread that brings the request. Thread-safe.
+ */
+final class PullRequests {
+    private static final List<String> OF_PRIORITY_GROUPS = List.of("group", "id", "min_pending", "min_ack_pending", "priority");
+    private static final String BAD_REQUEST = "400 Bad Request - ";
+
+    private final JetStreamContext context;
+    private final Responses responses;
+
+    PullRequests(JetStreamContext context, Responses responses) {
+        this.context = context;
+        this.responses = responses;
+    }
+
+    /** @param path the stream and the consumer */
+    void onRequest(Message request, String path) {
+        ReplyAddress inbox = ReplyAddress.of(request);
+        int dot = path.indexOf('.');
+        if (inbox == null) {
+            return;
+        }
+        if (dot < 0 || dot != path.lastIndexOf('.')) {
+            responses.sendNoResponders(inbox, request.subject());
+        } else if (Headers.requireLaterApi(request)) {
+            responses.sendStatus(inbox, Responses.API_LEVEL_REQUIRED);
+        } else {
+            pull(request, inbox, path.substring(0, dot), path.substring(dot + 1), Headers.smallBodyOf(request));
+        }
+    }
+
+    void pull(Message request, ReplyAddress inbox, String stream, String consumer, byte[] body) {
+        PullRequest.Builder pull;
+        try {
+            pull = read(body);
+        } catch (ApiException e) {
+            responses.sendStatus(inbox, BAD_REQUEST + JetStreamError.describe(e.error()));
+            return;
+        }
+        if (pull.getIdleHeartbeatNanos() > pull.getExpiresNanos() / 2) {
+            responses.sendStatus(inbox, BAD_REQUEST + "heartbeat value too large");
+            return;
+        }
+        pull.setInbox(UnsafeByteOperations.unsafeWrap(inbox.subject().array())).setRequester(inbox.recipient().toRequester());
+        LeaderRequest call = context.newRequest(inbox.recipient().login())
+                .setConsumer(ConsumerRequest.newBuilder().setStream(stream).setConsumer(consumer).setPull(pull))
+                .build();
+        Subject subject = request.subject();
+        Runnable send = () -> context.leader().call(call, reply -> onEnded(inbox, subject, reply));
+        AckBatch.sendAll();
+        if (pull.getNoWait()) {
+            context.resources().publishers().afterSilentPublishes(request, send);
+        } else {
+            send.run();
+        }
+    }
+
+    /** A body that is neither an object nor a number asks for one message. */
+    private static PullRequest.Builder read(byte[] body) throws ApiException {
+        PullRequest.Builder pull = PullRequest.newBuilder();
+        if (!FlatJson.isJson(body)) {
+            return pull.setBatch(Math.max(1, Headers.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
+        }
+        FlatJson options = FlatJson.read(body);
+        options.refuseUnsupported(OF_PRIORITY_GROUPS);
+        return pull.setBatch(Math.max(1, options.number("batch")))
+                .setMaxBytes(Math.max(0, options.number("max_bytes")))
+                .setExpiresNanos(Names.duration(options.number("expires")))
+                .setNoWait(options.flag("no_wait"))
+                .setIdleHeartbeatNanos(Names.duration(options.number("idle_heartbeat")));
+    }
+
+    /** All clients pull again after a change of leadership. */
+    private void onEnded(ReplyAddress inbox, Subject subject, LeaderReply reply) {
+        if (reply.getFailure() != LeaderReply.Failure.NONE) {
+            responses.sendStatus(inbox, "409 Leadership Change");
+        } else if (reply.getConsumer().getNoResponders()) {
+            responses.sendNoResponders(inbox, subject);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.stanchion.gateway.jetstream;
+
+/**
+ * The subscriptions of a service for one stream: its subjects, and the acks of its consumers. Acks for other streams may belong to a server
+ * behind a link. Guarded by the {@link JetStreamService}.
+ */
+final class StreamInterests {
+    private final Router router;
+    private final StreamCapture capture;
+    private final List<Interest> consumers;
+    private final Map<String, Interest> bySubject = new HashMap<>();
+
+    StreamInterests(Router router, String name, StreamCapture capture, AckRequests acks) {
+        this.router = router;
+        this.capture = capture;
+        this.consumers = List.of(
+                router.subscribe(Subject.of(AckRequests.ACKS + name + ".>"), null, Scope.NODE, acks::onAck),
+                router.subscribe(Subject.of(AckRequests.FLOW_CONTROL + name + ".*.*"), null, Scope.NODE, acks::onFlowControl));
+    }
+
+    /** Subscribes before it unsubscribes, so that a subject that both configurations cover is never without its stream. */
+    void update(StreamConfig config) {
+        capture.configure(config);
+        for (String subject : config.getSubjectsList()) {
+            bySubject.computeIfAbsent(subject, added -> router.subscribe(Subject.of(added), null, Scope.STREAM, capture));
+        }
+        Set<String> removed = new HashSet<>(bySubject.keySet());
+        config.getSubjectsList().forEach(removed::remove);
+        removed.forEach(subject -> Objects.requireNonNull(bySubject.remove(subject)).close());
+    }
+
+    void close() {
+        consumers.forEach(Interest::close);
+        bySubject.values().forEach(Interest::close);
+    }
+}
