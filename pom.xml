@@ -33,6 +33,7 @@
     <!-- The test tiers are described in CONTRIBUTING.md. -->
     <excludedGroups>soak,previous-release</excludedGroups>
     <seeds.fresh>0</seeds.fresh>
+    <jetstream.servers>single</jetstream.servers>
     <!-- Test JVMs exit before C2 pays off. Tests block threads of the common pool, so its size must not depend on the machine. -->
     <test.jvm.options>-Xmx1536m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options}</test.jvm.options>
     <test.jdk.options/>
@@ -498,6 +499,7 @@
             <systemPropertyVariables>
               <seeds.fresh>${seeds.fresh}</seeds.fresh>
               <skipped.file>${skipped.file}</skipped.file>
+              <jetstream.servers>${jetstream.servers}</jetstream.servers>
             </systemPropertyVariables>
             <environmentVariables>
               <!-- Nodes run on the JDK of the build, with the same options on every machine. -->
@@ -562,6 +564,7 @@
       <properties>
         <excludedGroups>previous-release</excludedGroups>
         <seeds.fresh>3</seeds.fresh>
+        <jetstream.servers>single,follower,reference</jetstream.servers>
         <archives>all</archives>
       </properties>
     </profile>

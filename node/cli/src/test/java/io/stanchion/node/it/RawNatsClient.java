@@ -83,6 +83,15 @@ final class RawNatsClient implements AutoCloseable {
         return queue;
     }
 
+    /** Ends the subscription that fills this queue. */
+    void unsubscribe(BlockingQueue<RawMessage> queue) throws IOException {
+        for (Map.Entry<Integer, BlockingQueue<RawMessage>> subscription : subscriptions.entrySet()) {
+            if (subscription.getValue().equals(queue)) {
+                send("UNSUB " + subscription.getKey());
+            }
+        }
+    }
+
     /** Answers whatever comes on this subject with nothing, as a living client does with its heartbeats. */
     void answer(String subject) throws IOException {
         int sid = lastSid.incrementAndGet();
@@ -124,8 +133,12 @@ final class RawNatsClient implements AutoCloseable {
     }
 
     static <T> T take(BlockingQueue<T> queue, String what) {
+        return take(queue, what, TIMEOUT);
+    }
+
+    static <T> T take(BlockingQueue<T> queue, String what, Duration limit) {
         try {
-            T taken = queue.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            T taken = queue.poll(limit.toMillis(), TimeUnit.MILLISECONDS);
             if (taken == null) {
                 throw new AssertionError("waited in vain for " + what);
             }
