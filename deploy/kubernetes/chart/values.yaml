@@ -123,6 +123,11 @@ nats:
   limits: {} # maxConnections, maxSubscriptions, maxControlLine, maxPayload, maxPending, maxPings, writeDeadline, lameDuckDuration
   pingInterval: ""
   logging: {} # debug, trace, logtime
+  jetstream: # streams share the volume of the channels. Not with stan.nats.url, the type sql or partitioning
+    enabled: false
+    domain: ""
+    maxMemoryStore: "" # like 1GB; no limit if empty
+    maxFileStore: ""
   config: "" # more lines for the top level of the configuration
   tls: {} # secret: {name: nats-client-tls}, cert: tls.crt, key: tls.key; and ca: ca.crt if clients must present certificates
 

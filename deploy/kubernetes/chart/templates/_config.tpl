@@ -17,6 +17,19 @@ logtime: {{ .Values.nats.logging.logtime }}
 {{- /* Behind a NATS server, this limit sizes the memory for large messages. */}}
 {{- include "stan.config.limits" (pick .Values.nats.limits "maxPayload") }}
 {{- end }}
+{{- if .Values.nats.jetstream.enabled }}
+jetstream {
+  {{- with .Values.nats.jetstream.domain }}
+  domain: {{ . | quote }}
+  {{- end }}
+  {{- with .Values.nats.jetstream.maxMemoryStore }}
+  max_memory_store: {{ . }}
+  {{- end }}
+  {{- with .Values.nats.jetstream.maxFileStore }}
+  max_file_store: {{ . }}
+  {{- end }}
+}
+{{- end }}
 {{- with .Values.nats.config }}
 {{ . | trim }}
 {{- end }}

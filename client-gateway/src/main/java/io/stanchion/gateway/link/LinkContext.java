@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link;
 
+import org.jspecify.annotations.Nullable;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.GatewayState;
@@ -107,6 +108,11 @@ public final class LinkContext {
                 .put("headers", true)
                 .put("max_payload", limits().payloadMaxBytes());
     }
+
+/** The domain of this node's JetStream: null if JetStream is off, and empty if it has no domain. */
+public @Nullable String jetStreamDomain() {
+return server.clientPort(ConnectionType.STANDARD).info().jetStreamDomain();
+}
 
     /** The event loop that owns the diallers, and state that several links share. It also serves sockets, so it must not block. */
     public ScheduledExecutorService control() {

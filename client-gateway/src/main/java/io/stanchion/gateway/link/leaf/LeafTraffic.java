@@ -31,6 +31,11 @@ final class LeafTraffic {
     private final LeafRules rules;
     private final LoopDetector loops;
     private final LinkBinding binding;
+
+/** The API of this node's JetStream domain; null if there is none. A server with the same domain would carry out its requests, too. */
+private final @Nullable Subject ownDomain;
+
+
     private int drops;
 
     /** @param spokeCluster the cluster of the other server if it is the spoke; otherwise empty */
@@ -40,6 +45,8 @@ final class LeafTraffic {
         this.link = link;
         this.rules = rules;
         this.loops = loops;
+String domain = context.jetStreamDomain();
+this.ownDomain = domain == null || domain.isEmpty() ? null : Subject.of("$JS." + domain + ".API.");
         this.binding =
                 link.bind(account, link.isDialled() ? Hop.HUB : Hop.LEAF, spokeCluster, rules.login(), this::sends);
     }
@@ -66,7 +73,8 @@ final class LeafTraffic {
     }
 
     private boolean sends(Message message) {
-        return !LeafSubjects.isLocal(message.subject()) && rules.sends(message);
+        Subject subject = message.subject();
+return !LeafSubjects.isLocal(subject) && (ownDomain == null || !subject.startsWith(ownDomain)) && rules.sends(message);
     }
 
     /**

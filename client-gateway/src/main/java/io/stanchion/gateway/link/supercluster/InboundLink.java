@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class InboundLink extends ClusterLink {
-    private String cluster = "";
+    private static final Subject JETSTREAM_API = Subject.of("$JS.API.");
+
+private final boolean hasJetStream;
+private String cluster = "";
     private List<String> toldAddresses = List.of();
 
     /** Null until the login is accepted. */
@@ -37,6 +40,7 @@ final class InboundLink extends ClusterLink {
 
     InboundLink(Link link, LinkContext context, LocalCluster local, RemoteClusters remotes) {
         super(link, context, local, remotes);
+this.hasJetStream = context.jetStreamDomain() != null;
     }
 
     @Override
@@ -94,7 +98,11 @@ final class InboundLink extends ClusterLink {
         return binding;
     }
 
-    private boolean isTaken(Account account, Subject subject) {
+    /** The other cluster may have a JetStream of its own, so its clients reach ours only by the domain. */
+private boolean isTaken(Account account, Subject subject) {
+if (hasJetStream && subject.startsWith(JETSTREAM_API)) {
+return false;
+}
         return !SystemImports.contains(subject)
                 || account.equals(context.accounts().system());
     }

@@ -1,0 +1,268 @@
+package io.stanchion.node.calls;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import io.stanchion.proto.jetstream.CatalogBarrier;
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import java.util.function.Consumer;
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import java.util.Deque;
+import io.stanchion.proto.jetstream.LeaderFrame;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import java.util.List;
+import java.util.Map;
+import io.stanchion.node.peer.mesh.MeshConnection;
+import org.jspecify.annotations.Nullable;
+import java.util.PriorityQueue;
+import io.stanchion.proto.peer.PullRequest;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import io.stanchion.gateway.core.Timers;
+import java.util.TreeMap;
+import static org.assertj.core.api.Assertions.assertThat;
+/** Three nodes whose frames, timers and terms the test moves by hand. Node a leads term 1. */
+class CallsTest {
+    private static final LeaderRequest QUERY = LeaderRequest.newBuilder().setRead(Query.newBuilder().setStream("S")).build();
+    private static final LeaderRequest PULL = consumer(ConsumerRequest.newBuilder().setPull(PullRequest.newBuilder().setBatch(1)));
+    private static final LeaderRequest ACKS = consumer(ConsumerRequest.newBuilder().addAcked(1).addAcked(1));
+    private static final LeaderRequest BARRIER = LeaderRequest.newBuilder().setBarrier(CatalogBarrier.getDefaultInstance()).build();
+
+    private final Map<String, Node> nodes = new TreeMap<>();
+    private final Deque<Runnable> inTransit = new ArrayDeque<>();
+    private final PriorityQueue<Due> timers = new PriorityQueue<>(Comparator.comparingLong(Due::millis));
+    private final List<LeaderReply> replies = new ArrayList<>();
+    private final Node a = new Node("a");
+    private final Node b = new Node("b");
+    private final Node c = new Node("c");
+    private long nowMillis;
+
+    private record Due(long millis, Runnable task) {}
+
+    private static LeaderRequest consumer(ConsumerRequest.Builder request) {
+        return LeaderRequest.newBuilder().setConsumer(request).build();
+    }
+
+    private final class Node implements CallMesh, LeaderWork {
+        final String id;
+        final CallForwarder forwarder;
+        final CallServer server;
+        final FollowerAnswers answers;
+        final List<ConsumerRequest> received = new ArrayList<>();
+        MeshConnection connection = new MeshConnection(() -> true, new Object());
+        String leader = "a";
+        long term = 1;
+        long applied = 1;
+        boolean isCutOff;
+        QueryReply content;
+
+        Node(String id) {
+            this.id = id;
+            this.content = QueryReply.newBuilder().addNames(id).build();
+            Timers manual = (millis, task) -> {
+                timers.add(new Due(nowMillis + millis, task));
+                return () -> {};
+            };
+            CallContext context = new CallContext(id, this, () -> leader, () -> term, voters -> voters.size() >= 2, () -> applied, manual, () -> nowMillis * 1_000_000);
+            this.server = new CallServer(context, this, reply -> nodes.get(id).forwarder.onReplies(List.of(reply)));
+            this.forwarder = new CallForwarder(context, frame -> server.onFrame(id, frame), 10_000, 1);
+            this.answers = new FollowerAnswers(context, () -> true);
+            nodes.put(id, this);
+        }
+
+        @Override
+        public Set<String> connected() {
+            return nodes.keySet().stream().filter(other -> !other.equals(id)).collect(Collectors.toSet());
+        }
+
+        @Override
+        public @Nullable MeshConnection connection(String nodeId) {
+            return connected().contains(nodeId) ? connection : null;
+        }
+
+        @Override
+        public void send(String nodeId, LeaderFrame frame) {
+            Node to = nodes.get(nodeId);
+            if (!isCutOff && !to.isCutOff) {
+                inTransit.add(() -> {
+                    to.forwarder.onReplies(frame.getRepliesList());
+                    to.server.onFrame(id, frame);
+                    to.answers.onFrame(id, frame);
+                });
+            }
+        }
+
+        @Override
+        public boolean execute(String nodeId, Runnable task) {
+            return inTransit.add(task);
+        }
+
+        @Override
+        public boolean onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
+            return received.add(request);
+        }
+
+        @Override
+        public boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater) {
+            onReply.accept(content);
+            return true;
+        }
+
+        @Override
+        public QueryReply read(String account, Query query) {
+            return content;
+        }
+
+        void call(LeaderRequest request) {
+            forwarder.call(request, replies::add);
+            pass(0);
+        }
+    }
+
+    @BeforeEach
+    void lead() {
+        a.server.onLeaderReady(1);
+    }
+
+    private void pass(long millis) {
+        long end = nowMillis + millis;
+        while (true) {
+            if (!inTransit.isEmpty()) {
+                inTransit.remove().run();
+            } else if (!timers.isEmpty() && timers.element().millis <= end) {
+                Due due = timers.remove();
+                nowMillis = due.millis;
+                due.task.run();
+            } else {
+                nowMillis = end;
+                return;
+            }
+        }
+    }
+
+    /** Node a does not notice. */
+    private void electB() {
+        for (Node node : List.of(b, c)) {
+            node.leader = "b";
+            node.term = 2;
+        }
+        b.server.onLeaderReady(2);
+    }
+
+    private List<String> answeredBy() {
+        return replies.stream().map(reply -> reply.hasRead() ? reply.getRead().getNames(0) : reply.getFailure().name()).toList();
+    }
+
+    @Test
+    void shouldAnswerQueriesOfTheLeaderAndOfAFollower() {
+        c.isCutOff = true;
+        a.call(QUERY);
+        b.call(QUERY);
+
+        assertThat(answeredBy()).containsExactly("a", "a");
+    }
+
+    @Test
+    void shouldNotAnswerFromALeaderThatWasReplacedWithoutItsKnowledge() {
+        electB();
+        c.leader = "a"; // it has voted, and has not heard of the winner yet
+
+        a.call(QUERY);
+        c.call(QUERY);
+        pass(5_000);
+
+        assertThat(answeredBy()).containsExactly("UNAVAILABLE", "UNAVAILABLE");
+    }
+
+    @Test
+    void shouldNotCountAnAnswerThatIsOlderThanTheQuery() {
+        a.forwarder.call(QUERY, replies::add);
+        inTransit.remove().run();
+        inTransit.remove().run(); // both followers have answered the probe
+        electB();
+
+        a.call(QUERY);
+        pass(5_000);
+
+        assertThat(answeredBy()).containsExactly("a", "UNAVAILABLE");
+    }
+
+    @Test
+    void shouldSendQueriesAndAcksToTheNextLeaderAndEndPulls() {
+        a.isCutOff = true;
+        List.of(ACKS, PULL, QUERY).forEach(c::call);
+
+        electB();
+        pass(100);
+
+        assertThat(answeredBy()).containsExactly("LEADER_CHANGED", "b");
+        assertThat(b.received).containsExactly(ACKS.getConsumer());
+    }
+
+    @Test
+    void shouldEndAWaitingPullOnlyWhenTheConnectionIsReplaced() {
+        b.call(PULL);
+        pass(60_000);
+        assertThat(replies).isEmpty();
+
+        b.connection = new MeshConnection(() -> true, new Object());
+        pass(100);
+        assertThat(answeredBy()).containsExactly("LEADER_CHANGED");
+    }
+
+    @Test
+    void shouldKeepRequestsInOrderUntilTheLeaderIsReady() {
+        a.server.onNotLeader();
+        b.call(ACKS);
+        b.call(PULL);
+        pass(200);
+
+        a.server.onLeaderReady(1);
+        pass(100);
+
+        assertThat(a.received).containsExactly(ACKS.getConsumer(), PULL.getConsumer());
+    }
+
+    @Test
+    void shouldLeaveRoomForOthersWhenOneUserFloodsTheLeader() {
+        for (int i = 0; i < 100; i++) {
+            b.call(PULL);
+        }
+        assertThat(answeredBy()).hasSizeGreaterThan(80).containsOnly("UNAVAILABLE");
+        replies.clear();
+
+        b.call(QUERY.toBuilder().setUser("other").build());
+        assertThat(answeredBy()).containsExactly("a");
+    }
+
+    @Test
+    void shouldCarryAReplyThatIsLargerThanAFrame() {
+        a.content = QueryReply.newBuilder().addNames("x".repeat(3 << 20)).build();
+
+        b.call(QUERY);
+
+        assertThat(replies).singleElement().matches(reply -> reply.getRead().equals(a.content));
+    }
+
+    @Test
+    void shouldHoldABarrierUntilAllNodesHaveAppliedOrTheTimeIsUp() {
+        a.applied = 5;
+        b.applied = 5;
+        b.call(BARRIER);
+        pass(1_000);
+        assertThat(replies).isEmpty();
+        c.applied = 5;
+        pass(10);
+        assertThat(replies).hasSize(1);
+
+        a.applied = 6;
+        b.call(BARRIER);
+        pass(CatalogBarriers.WAIT_MILLIS_MAX);
+        assertThat(answeredBy()).containsExactly("NONE", "NONE");
+    }
+}

@@ -1,0 +1,104 @@
+package io.stanchion.node.config;
+
+import io.stanchion.proto.AccountLimits;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.nio.file.Files;
+import io.stanchion.proto.command.JetStreamAccountLimits;
+import io.stanchion.proto.command.JetStreamSettings;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+/** The JetStream settings of nats-server, and the modes that cannot carry them. */
+class JetStreamConfigTest {
+    @TempDir
+    private Path directory;
+
+    private ConfigFile file;
+
+    @BeforeEach
+    void setUp() {
+        file = ConfigFile.in(directory);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            port: 4222                    | false
+            jetstream: disabled           | false
+            jetstream { enabled: false }  | false
+            jetstream: enabled            | true
+            jetstream: true               | true
+            jetstream {}                  | true
+            """)
+    void shouldBeOffUnlessTurnedOn(String text, boolean isOn) throws Exception {
+        NodeConfig config = file.load(text);
+
+        assertThat(config.jetStream().isOn()).isEqualTo(isOn);
+        assertThat(config.gateway().jetStreamDomain()).isEqualTo(isOn ? "" : null);
+    }
+
+    @Test
+    void shouldKeepItsDataBesideThatOfANatsServer() throws Exception {
+        Files.createDirectory(directory.resolve("jetstream"));
+
+        NodeConfig config = file.load(Program.NATS_STREAMING_SERVER, "", "-js", "-sd", directory.toString());
+
+        assertThat(config.store()).isEqualTo(NodeConfig.Store.FILE);
+        assertThat(config.streaming().directory()).isEqualTo(directory.resolve("stanchion"));
+        assertThat(config.report().warnings()).singleElement().asString().contains("does not read");
+    }
+
+    @Test
+    void shouldPreferTheDirectoryOfTheChannels() throws Exception {
+        NodeConfig config = file.load("jetstream { store_dir: other }", "-dir", directory.toString());
+
+        assertThat(config.streaming().directory()).isEqualTo(directory);
+        assertThat(config.report().warnings()).singleElement().asString().contains("store_dir: no effect here");
+    }
+
+    @Test
+    void shouldReadTheLimitsOfTheServerAndOfAccounts() throws Exception {
+        JetStreamSettings settings = file.load("""
+                jetstream { domain: east, max_mem_store: 1GB, limits { max_ack_pending: 7, duplicate_window: 1s } }
+                accounts { B { jetstream { max_mem: 0, max_streams: 10, max_consumers: 0 } }, A { jetstream: enabled }, C {} }
+                """).jetStream().settings();
+
+        assertThat(settings).isEqualTo(JetStreamSettings.newBuilder()
+                .setEnabled(true)
+                .setDomain("east")
+                .setMaxMemoryBytes(1 << 30)
+                .setMaxAckPending(7)
+                .setMaxDuplicateWindowNanos(1_000_000_000)
+                .addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount("A"))
+                .addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount("B").setMaxMemory(0).setMaxStreams(10))
+                .build());
+    }
+
+    @Test
+    void shouldGiveJetStreamToTheGlobalAccountIfThereIsOnlyTheSystemAccountBesideIt() throws Exception {
+        NodeConfig config = file.load("jetstream {}, accounts { SYS {} }, system_account: SYS");
+
+        assertThat(config.jetStream().settings().getAccountsList()).extracting(JetStreamAccountLimits::getAccount).containsExactly("$G");
+    }
+
+    @Test
+    void shouldPrintSettingsThatCanBeReadAgain() throws Exception {
+        NodeConfig config = file.load("jetstream { max_file: 1MB }, accounts { A { jetstream { max_streams: 2, max_bytes_required: true } } }");
+
+        assertThat(file.load(String.join("\n", config.effective())).jetStream()).isEqualTo(config.jetStream());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            streaming { nats_server_url: "nats://x:4222" }                        | an external one is configured
+            streaming { store: SQL, sql { driver: postgres, source: "dbname=x" } } | cannot be stored in an SQL database
+            streaming { partitioning: true, store_limits { channels { a: {} } } } | cannot be partitioned
+            cluster { name: c, port: 6222, nats_routes: true }                    | remove nats_routes
+            accounts { SYS { jetstream: enabled } }, system_account: SYS          | the system account cannot have JetStream
+            """)
+    void shouldRefuseWhatCannotCarryStreams(String text, String reason) {
+        assertThat(file.problems(text, "-js")).anyMatch(problem -> problem.contains(reason));
+    }
+}
