@@ -1,6 +1,5 @@
 package io.stanchion.gateway.link;
 
-import org.jspecify.annotations.Nullable;
 import io.netty.channel.EventLoop;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.GatewayState;
@@ -21,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What all links of one node share. They use the event loops and the limits of its clients. Thread-safe. */
 public final class LinkContext {
@@ -109,10 +109,10 @@ public final class LinkContext {
                 .put("max_payload", limits().payloadMaxBytes());
     }
 
-/** The domain of this node's JetStream: null if JetStream is off, and empty if it has no domain. */
-public @Nullable String jetStreamDomain() {
-return server.clientPort(ConnectionType.STANDARD).info().jetStreamDomain();
-}
+    /** The domain of this node's JetStream: null if JetStream is off, and empty if it has no domain. */
+    public @Nullable String jetStreamDomain() {
+        return server.clientPort(ConnectionType.STANDARD).info().jetStreamDomain();
+    }
 
     /** The event loop that owns the diallers, and state that several links share. It also serves sockets, so it must not block. */
     public ScheduledExecutorService control() {

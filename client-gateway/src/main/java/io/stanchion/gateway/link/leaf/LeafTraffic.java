@@ -32,9 +32,8 @@ final class LeafTraffic {
     private final LoopDetector loops;
     private final LinkBinding binding;
 
-/** The API of this node's JetStream domain; null if there is none. A server with the same domain would carry out its requests, too. */
-private final @Nullable Subject ownDomain;
-
+    /** The API of this node's JetStream domain; null if there is none. A server with the same domain would carry out its requests, too. */
+    private final @Nullable Subject ownDomain;
 
     private int drops;
 
@@ -45,8 +44,8 @@ private final @Nullable Subject ownDomain;
         this.link = link;
         this.rules = rules;
         this.loops = loops;
-String domain = context.jetStreamDomain();
-this.ownDomain = domain == null || domain.isEmpty() ? null : Subject.of("$JS." + domain + ".API.");
+        String domain = context.jetStreamDomain();
+        this.ownDomain = domain == null || domain.isEmpty() ? null : Subject.of("$JS." + domain + ".API.");
         this.binding =
                 link.bind(account, link.isDialled() ? Hop.HUB : Hop.LEAF, spokeCluster, rules.login(), this::sends);
     }
@@ -74,7 +73,9 @@ this.ownDomain = domain == null || domain.isEmpty() ? null : Subject.of("$JS." +
 
     private boolean sends(Message message) {
         Subject subject = message.subject();
-return !LeafSubjects.isLocal(subject) && (ownDomain == null || !subject.startsWith(ownDomain)) && rules.sends(message);
+        return !LeafSubjects.isLocal(subject)
+                && (ownDomain == null || !subject.startsWith(ownDomain))
+                && rules.sends(message);
     }
 
     /**

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class InboundLink extends ClusterLink {
     private static final Subject JETSTREAM_API = Subject.of("$JS.API.");
 
-private final boolean hasJetStream;
-private String cluster = "";
+    private final boolean hasJetStream;
+    private String cluster = "";
     private List<String> toldAddresses = List.of();
 
     /** Null until the login is accepted. */
@@ -40,7 +40,7 @@ private String cluster = "";
 
     InboundLink(Link link, LinkContext context, LocalCluster local, RemoteClusters remotes) {
         super(link, context, local, remotes);
-this.hasJetStream = context.jetStreamDomain() != null;
+        this.hasJetStream = context.jetStreamDomain() != null;
     }
 
     @Override
@@ -99,10 +99,10 @@ this.hasJetStream = context.jetStreamDomain() != null;
     }
 
     /** The other cluster may have a JetStream of its own, so its clients reach ours only by the domain. */
-private boolean isTaken(Account account, Subject subject) {
-if (hasJetStream && subject.startsWith(JETSTREAM_API)) {
-return false;
-}
+    private boolean isTaken(Account account, Subject subject) {
+        if (hasJetStream && subject.startsWith(JETSTREAM_API)) {
+            return false;
+        }
         return !SystemImports.contains(subject)
                 || account.equals(context.accounts().system());
     }

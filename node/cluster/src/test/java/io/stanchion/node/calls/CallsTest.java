@@ -1,37 +1,46 @@
 package io.stanchion.node.calls;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.forwarding.NextHop;
+import io.stanchion.node.peer.mesh.MeshConnection;
 import io.stanchion.proto.jetstream.CatalogBarrier;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.function.Consumer;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
-import java.util.Deque;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
-import java.util.List;
-import java.util.Map;
-import io.stanchion.node.peer.mesh.MeshConnection;
-import org.jspecify.annotations.Nullable;
-import java.util.PriorityQueue;
-import io.stanchion.proto.peer.PullRequest;
+import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
-import io.stanchion.gateway.core.Timers;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 /** Three nodes whose frames, timers and terms the test moves by hand. Node a leads term 1. */
 class CallsTest {
-    private static final LeaderRequest QUERY = LeaderRequest.newBuilder().setRead(Query.newBuilder().setStream("S")).build();
-    private static final LeaderRequest PULL = consumer(ConsumerRequest.newBuilder().setPull(PullRequest.newBuilder().setBatch(1)));
-    private static final LeaderRequest ACKS = consumer(ConsumerRequest.newBuilder().addAcked(1).addAcked(1));
-    private static final LeaderRequest BARRIER = LeaderRequest.newBuilder().setBarrier(CatalogBarrier.getDefaultInstance()).build();
+    private static final LeaderRequest QUERY = LeaderRequest.newBuilder()
+            .setRead(Query.newBuilder().setStream("S"))
+            .build();
+    private static final LeaderRequest PULL = consumer(
+            ConsumerRequest.newBuilder().setPull(PullRequest.newBuilder().setBatch(1)));
+    private static final LeaderRequest ACKS =
+            consumer(ConsumerRequest.newBuilder().addAcked(1).addAcked(1));
+    private static final LeaderRequest BARRIER = LeaderRequest.newBuilder()
+            .setBarrier(CatalogBarrier.getDefaultInstance())
+            .build();
 
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Deque<Runnable> inTransit = new ArrayDeque<>();
@@ -54,7 +63,7 @@ class CallsTest {
         final CallServer server;
         final FollowerAnswers answers;
         final List<ConsumerRequest> received = new ArrayList<>();
-        MeshConnection connection = new MeshConnection(() -> true, new Object());
+        MeshConnection connection = new MeshConnection(new NextHop.Path() {}, new Object());
         String leader = "a";
         long term = 1;
         long applied = 1;
@@ -68,8 +77,17 @@ class CallsTest {
                 timers.add(new Due(nowMillis + millis, task));
                 return () -> {};
             };
-            CallContext context = new CallContext(id, this, () -> leader, () -> term, voters -> voters.size() >= 2, () -> applied, manual, () -> nowMillis * 1_000_000);
-            this.server = new CallServer(context, this, reply -> nodes.get(id).forwarder.onReplies(List.of(reply)));
+            CallContext context = new CallContext(
+                    id,
+                    this,
+                    () -> leader,
+                    () -> term,
+                    voters -> voters.size() >= 2,
+                    () -> applied,
+                    manual,
+                    () -> nowMillis * 1_000_000);
+            this.server = new CallServer(
+                    context, this, reply -> nodes.get(id).forwarder.onReplies(List.of(reply)));
             this.forwarder = new CallForwarder(context, frame -> server.onFrame(id, frame), 10_000, 1);
             this.answers = new FollowerAnswers(context, () -> true);
             nodes.put(id, this);
@@ -155,7 +173,11 @@ class CallsTest {
     }
 
     private List<String> answeredBy() {
-        return replies.stream().map(reply -> reply.hasRead() ? reply.getRead().getNames(0) : reply.getFailure().name()).toList();
+        return replies.stream()
+                .map(reply -> reply.hasRead()
+                        ? reply.getRead().getNames(0)
+                        : reply.getFailure().name())
+                .toList();
     }
 
     @Test
@@ -210,7 +232,7 @@ class CallsTest {
         pass(60_000);
         assertThat(replies).isEmpty();
 
-        b.connection = new MeshConnection(() -> true, new Object());
+        b.connection = new MeshConnection(new NextHop.Path() {}, new Object());
         pass(100);
         assertThat(answeredBy()).containsExactly("LEADER_CHANGED");
     }

@@ -1,16 +1,18 @@
 package io.stanchion.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.stanchion.proto.AccountLimits;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** The JetStream settings of nats-server, and the modes that cannot carry them. */
 class JetStreamConfigTest {
     @TempDir
@@ -65,27 +67,34 @@ class JetStreamConfigTest {
                 accounts { B { jetstream { max_mem: 0, max_streams: 10, max_consumers: 0 } }, A { jetstream: enabled }, C {} }
                 """).jetStream().settings();
 
-        assertThat(settings).isEqualTo(JetStreamSettings.newBuilder()
-                .setEnabled(true)
-                .setDomain("east")
-                .setMaxMemoryBytes(1 << 30)
-                .setMaxAckPending(7)
-                .setMaxDuplicateWindowNanos(1_000_000_000)
-                .addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount("A"))
-                .addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount("B").setMaxMemory(0).setMaxStreams(10))
-                .build());
+        assertThat(settings)
+                .isEqualTo(JetStreamSettings.newBuilder()
+                        .setEnabled(true)
+                        .setDomain("east")
+                        .setMaxMemoryBytes(1 << 30)
+                        .setMaxAckPending(7)
+                        .setMaxDuplicateWindowNanos(1_000_000_000)
+                        .addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount("A"))
+                        .addAccounts(AccountLimits.UNLIMITED.toBuilder()
+                                .setAccount("B")
+                                .setMaxMemory(0)
+                                .setMaxStreams(10))
+                        .build());
     }
 
     @Test
     void shouldGiveJetStreamToTheGlobalAccountIfThereIsOnlyTheSystemAccountBesideIt() throws Exception {
         NodeConfig config = file.load("jetstream {}, accounts { SYS {} }, system_account: SYS");
 
-        assertThat(config.jetStream().settings().getAccountsList()).extracting(JetStreamAccountLimits::getAccount).containsExactly("$G");
+        assertThat(config.jetStream().settings().getAccountsList())
+                .extracting(JetStreamAccountLimits::getAccount)
+                .containsExactly("$G");
     }
 
     @Test
     void shouldPrintSettingsThatCanBeReadAgain() throws Exception {
-        NodeConfig config = file.load("jetstream { max_file: 1MB }, accounts { A { jetstream { max_streams: 2, max_bytes_required: true } } }");
+        NodeConfig config = file.load(
+                "jetstream { max_file: 1MB }, accounts { A { jetstream { max_streams: 2, max_bytes_required: true } } }");
 
         assertThat(file.load(String.join("\n", config.effective())).jetStream()).isEqualTo(config.jetStream());
     }
