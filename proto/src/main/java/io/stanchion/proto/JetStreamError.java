@@ -1,5 +1,6 @@
 package io.stanchion.proto;
 
+import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import java.util.Arrays;
 import java.util.Map;
@@ -21,6 +22,7 @@ public enum JetStreamError {
     UNAVAILABLE(10008, 0, 503, "JetStream system temporarily unavailable"),
     CLUSTER_REQUIRED(10010, 0, 503, "JetStream clustering support required"),
     INSUFFICIENT_RESOURCES(10023, 0, 503, "insufficient resources"),
+    RESOURCES_EXHAUSTED(10023, 1, 503, "insufficient resources: {}"),
     INVALID_JSON(10025, 0, 400, "invalid JSON: {}"),
     NOT_SUPPORTED_IN_CLUSTER(10036, 0, 503, "not currently supported in clustered mode"),
     EMPTY_REQUEST_EXPECTED(10038, 0, 400, "expected an empty request payload"),
@@ -153,6 +155,20 @@ public enum JetStreamError {
     /** The kind of an error. An error that only a later version knows counts as {@link #UNAVAILABLE}. */
     public static JetStreamError of(ApiError error) {
         return BY_ID.getOrDefault(error.getId(), UNAVAILABLE);
+    }
+
+    /** The error for a command that the log has refused before it reached a stream or a consumer. */
+    public static ApiError ofRefusal(Refusal refusal) {
+        return switch (refusal.getCode()) {
+            case OVERLOADED -> TOO_MANY_REQUESTS.toProto();
+            case TOO_LARGE -> MESSAGE_TOO_LARGE.toProto();
+            case DISK_FULL -> RESOURCES_EXHAUSTED.with("the disk is nearly full, nothing can be published");
+            case MEMORY_LIMIT ->
+                RESOURCES_EXHAUSTED.with(
+                        refusal.getArguments(0)
+                                + " has used up its share of the memory; delete unused streams or consumers, or raise streaming.max_memory and the heap");
+            default -> UNAVAILABLE.toProto();
+        };
     }
 
     /** The field {@code description} of the API. */

@@ -1,5 +1,20 @@
 package io.stanchion.gateway.jetstream;
 
+import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.core.EventLoopIteration;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.jetstream.reply.ReplyAddress;
+import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.LeaderReply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
 /**
  * The acks of one user for one consumer that an event loop has read in its current iteration. They go to the leader as one request. Owned by
  * that event loop until then.
@@ -113,7 +128,12 @@ final class AckBatch {
         if (!answers.isEmpty() && request.getAcksCount() == 0) {
             request.addAcks(ConsumerAck.getDefaultInstance()); // makes the leader commit at once
         }
-        context.leader().call(context.newRequest(login).setConsumer(request.setStream(stream).setConsumer(consumer)).build(), answers.isEmpty() ? reply -> {} : this::answer);
+        context.leader()
+                .call(
+                        context.newRequest(login)
+                                .setConsumer(request.setStream(stream).setConsumer(consumer))
+                                .build(),
+                        answers.isEmpty() ? reply -> {} : this::answer);
     }
 
     private void answer(LeaderReply reply) {

@@ -1,5 +1,22 @@
 package io.stanchion.gateway.jetstream;
 
+import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.config.Names;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.gateway.jetstream.reply.Headers;
+import io.stanchion.gateway.jetstream.reply.ReplyAddress;
+import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.gateway.service.BytesCache;
+import io.stanchion.gateway.service.Caller;
+import io.stanchion.proto.GoDuration;
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
 /** Reads the acks and the flow control answers for the consumers of one stream. Runs on the thread that brings them. Thread-safe. */
 final class AckRequests {
     static final String ACKS = "$JS.ACK.";
@@ -22,7 +39,8 @@ final class AckRequests {
     private final PullRequests pulls;
     private final String stream;
     private final int consumerStart;
-    private final BytesCache<String> names = new BytesCache<>(CACHED_NAMES, bytes -> new String(bytes, StandardCharsets.UTF_8));
+    private final BytesCache<String> names =
+            new BytesCache<>(CACHED_NAMES, bytes -> new String(bytes, StandardCharsets.UTF_8));
 
     AckRequests(JetStreamContext context, Responses responses, PullRequests pulls, String stream) {
         this.context = context;
@@ -47,7 +65,11 @@ final class AckRequests {
         if (isNext || body.equals(PLAIN) || body.equals("+OK")) {
             batch.addPlain(numbers[1]);
         } else {
-            batch.add(read(body).setDeliveries(numbers[0]).setStreamSeq(numbers[1]).setConsumerSeq(numbers[2]).build());
+            batch.add(read(body)
+                    .setDeliveries(numbers[0])
+                    .setStreamSeq(numbers[1])
+                    .setConsumerSeq(numbers[2])
+                    .build());
         }
         ReplyAddress replyTo = ReplyAddress.of(ack);
         if (replyTo != null && !isNext) {
@@ -55,7 +77,12 @@ final class AckRequests {
         }
         AckBatch.sendAllSoon();
         if (replyTo != null && isNext) {
-            pulls.pull(ack, replyTo, stream, consumer, body.substring(NEXT.length()).getBytes(StandardCharsets.UTF_8));
+            pulls.pull(
+                    ack,
+                    replyTo,
+                    stream,
+                    consumer,
+                    body.substring(NEXT.length()).getBytes(StandardCharsets.UTF_8));
         }
         return true;
     }
@@ -79,17 +106,22 @@ final class AckRequests {
     private static boolean isPlain(Message ack) {
         ByteBuf content = ack.content();
         int bytes = content.readableBytes() - ack.headerBytes();
-        return bytes == 0 || (bytes == Integer.BYTES && content.getInt(content.readerIndex() + ack.headerBytes()) == PLAIN_AS_INT);
+        return bytes == 0
+                || (bytes == Integer.BYTES
+                        && content.getInt(content.readerIndex() + ack.headerBytes()) == PLAIN_AS_INT);
     }
 
     private static ConsumerAck.Builder read(String body) {
         ConsumerAck.Builder ack = ConsumerAck.newBuilder();
         if (body.startsWith(NAK)) {
-            return ack.setKind(ConsumerAck.Kind.NAK).setDelayNanos(Names.duration(delayOf(body.substring(NAK.length()).strip())));
+            return ack.setKind(ConsumerAck.Kind.NAK)
+                    .setDelayNanos(
+                            Names.duration(delayOf(body.substring(NAK.length()).strip())));
         }
         if (body.startsWith(TERM)) {
             String reason = body.substring(TERM.length()).strip();
-            return ack.setKind(ConsumerAck.Kind.TERM).setReason(reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)));
+            return ack.setKind(ConsumerAck.Kind.TERM)
+                    .setReason(reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)));
         }
         return ack.setKind(body.equals("+WPI") ? ConsumerAck.Kind.PROGRESS : ConsumerAck.Kind.UNKNOWN);
     }
@@ -112,7 +144,12 @@ final class AckRequests {
                 .setStream(stream)
                 .setConsumer(tokens[tokens.length - 2])
                 .setFlowControl(tokens[tokens.length - 1]);
-        context.leader().call(context.newRequest(Caller.loginOf(answer)).setConsumer(request).build(), reply -> {});
+        context.leader()
+                .call(
+                        context.newRequest(Caller.loginOf(answer))
+                                .setConsumer(request)
+                                .build(),
+                        reply -> {});
         return true;
     }
 }

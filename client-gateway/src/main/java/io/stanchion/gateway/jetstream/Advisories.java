@@ -1,5 +1,17 @@
 package io.stanchion.gateway.jetstream;
 
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.jetstream.json.ClusterJson;
+import io.stanchion.gateway.jetstream.json.Json;
+import io.stanchion.gateway.jetstream.json.Times;
+import io.stanchion.proto.jetstream.Advisory;
+import java.util.List;
+
 /** Publishes the advisories of one account as JSON. Thread-safe. */
 final class Advisories {
     private static final String ADVISORY = "$JS.EVENT.ADVISORY.";
@@ -52,7 +64,8 @@ final class Advisories {
             case MAX_DELIVERIES -> Format.of("CONSUMER.MAX_DELIVERIES", "max_deliver", "");
             case MESSAGE_NAKED -> Format.of("CONSUMER.MSG_NAKED", "nak", "");
             case MESSAGE_TERMINATED -> Format.of("CONSUMER.MSG_TERMINATED", "terminated", "");
-            case ACK_SAMPLED -> new Format("$JS.EVENT.METRIC.CONSUMER.ACK.", "io.nats.jetstream.metric.v1.consumer_ack", "");
+            case ACK_SAMPLED ->
+                new Format("$JS.EVENT.METRIC.CONSUMER.ACK.", "io.nats.jetstream.metric.v1.consumer_ack", "");
             case UNRECOGNIZED -> throw new IllegalArgumentException("an advisory of an unknown kind");
         };
     }
@@ -61,31 +74,36 @@ final class Advisories {
     void publish(Advisory advisory) {
         Format format = formatOf(advisory.getKind());
         String consumer = advisory.getConsumer();
-        Subject subject = Subject.of(format.subjectPrefix + advisory.getStream() + (consumer.isEmpty() ? "" : "." + consumer));
+        Subject subject =
+                Subject.of(format.subjectPrefix + advisory.getStream() + (consumer.isEmpty() ? "" : "." + consumer));
         Charge charge = context.newCharge(SERVER);
         if (context.router().hasInterest(subject) && charge.tryResize(OVERHEAD_BYTES + advisory.getSerializedSize())) {
             context.resources().execute(() -> {
                 charge.release();
-                context.router().publish(new Message(subject, null, 0, Unpooled.wrappedBuffer(json(advisory, format)), null, SERVER));
+                context.router()
+                        .publish(new Message(
+                                subject, null, 0, Unpooled.wrappedBuffer(json(advisory, format)), null, SERVER));
             });
         }
     }
 
     private byte[] json(Advisory advisory, Format format) {
         ClusterJson cluster = ClusterJson.of(advisory.getCluster());
-        return Json.write(format.type, new AdvisoryJson(
-                Nuid.next(),
-                Times.now(),
-                advisory.getStream(),
-                advisory.getConsumer(),
-                format.action,
-                advisory.getConsumerSeq(),
-                advisory.getStreamSeq(),
-                advisory.getAckNanos(),
-                advisory.getDeliveries(),
-                advisory.getReason(),
-                cluster.leader(),
-                cluster.replicas(),
-                domain));
+        return Json.write(
+                format.type,
+                new AdvisoryJson(
+                        Nuid.next(),
+                        Times.now(),
+                        advisory.getStream(),
+                        advisory.getConsumer(),
+                        format.action,
+                        advisory.getConsumerSeq(),
+                        advisory.getStreamSeq(),
+                        advisory.getAckNanos(),
+                        advisory.getDeliveries(),
+                        advisory.getReason(),
+                        cluster.leader(),
+                        cluster.replicas(),
+                        domain));
     }
 }

@@ -1,5 +1,37 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.jetstream.config.SubjectAccess;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.gateway.jetstream.json.Json;
+import io.stanchion.gateway.jetstream.reply.Headers;
+import io.stanchion.gateway.jetstream.reply.ReplyAddress;
+import io.stanchion.gateway.service.Caller;
+import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.CatalogBarrier;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.proto.stream.StreamReply;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * One request of the JSON API, from its arrival to its response. It is charged to its user all that time. The thread that brings the request
  * starts the call; all further steps run on the thread {@code jetstream-api}, one after the other.
@@ -49,7 +81,8 @@ final class ApiCall {
     void start(Message request, Step<ApiCall> handler) {
         context.counters().onRequest();
         int bytes = request.content().readableBytes();
-        long subjectBytes = request.subject().length() + (replyTo == null ? 0 : replyTo.subject().length());
+        long subjectBytes = request.subject().length()
+                + (replyTo == null ? 0 : replyTo.subject().length());
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX) {
             fail(JetStreamError.MESSAGE_TOO_LARGE.toProto());
         } else if (Headers.requireLaterApi(request)) {
@@ -128,23 +161,32 @@ final class ApiCall {
 
     /** Asks the leader about the stream in the subject. The next step runs only if the reply has no error. */
     void query(Query.Builder query, Step<QueryReply> next) {
-        service.leader().call(service.newRequest(login).setRead(query.setStream(stream())).build(), reply -> {
-            if (reply.getFailure() != LeaderReply.Failure.NONE) {
-                fail(JetStreamError.UNAVAILABLE.toProto());
-            } else if (reply.getRead().hasError()) {
-                fail(reply.getRead().getError());
-            } else if (charge.tryResize(charge.bytes() + reply.getSerializedSize())) {
-                execute(next, reply.getRead());
-            } else {
-                fail(JetStreamError.RESOURCES_EXHAUSTED.with(
-                        "no memory for a response of " + reply.getSerializedSize() + " bytes; send fewer requests at once, or raise STANCHION_HEAP"));
-            }
-        });
+        service.leader()
+                .call(
+                        service.newRequest(login)
+                                .setRead(query.setStream(stream()))
+                                .build(),
+                        reply -> {
+                            if (reply.getFailure() != LeaderReply.Failure.NONE) {
+                                fail(JetStreamError.UNAVAILABLE.toProto());
+                            } else if (reply.getRead().hasError()) {
+                                fail(reply.getRead().getError());
+                            } else if (charge.tryResize(charge.bytes() + reply.getSerializedSize())) {
+                                execute(next, reply.getRead());
+                            } else {
+                                fail(JetStreamError.RESOURCES_EXHAUSTED.with(
+                                        "no memory for a response of " + reply.getSerializedSize()
+                                                + " bytes; send fewer requests at once, or raise STANCHION_HEAP"));
+                            }
+                        });
     }
 
     /** Appends a command for the stream in the subject. The next step runs only if the reply has no error. */
     void append(StreamCommand.Builder command, Step<StreamReply> next) {
-        command.setAccount(service.account()).setName(stream()).setUser(login.user()).setSource(source);
+        command.setAccount(service.account())
+                .setName(stream())
+                .setUser(login.user())
+                .setSource(source);
         append(CommandProto.newBuilder().setStream(command), reply -> {
             if (reply.getStream().hasError()) {
                 throw new ApiException(reply.getStream().getError());
@@ -155,13 +197,17 @@ final class ApiCall {
 
     /** The next step runs only if the log has not refused the command. */
     void append(CommandProto.Builder command, Step<ReplyProto> next) {
-        service.log().append(ReplicatedLog.NO_CHANNEL, command.setLinkEpoch(linkEpoch).build(), reply -> {
-            if (reply.hasRefusal()) {
-                onRefused(reply.getRefusal());
-            } else {
-                execute(next, reply);
-            }
-        });
+        service.log()
+                .append(
+                        ReplicatedLog.NO_CHANNEL,
+                        command.setLinkEpoch(linkEpoch).build(),
+                        reply -> {
+                            if (reply.hasRefusal()) {
+                                onRefused(reply.getRefusal());
+                            } else {
+                                execute(next, reply);
+                            }
+                        });
     }
 
     private void onRefused(Refusal reason) {
@@ -177,7 +223,9 @@ final class ApiCall {
 
     /** Runs the next step when the reachable nodes listen on the subjects of the streams that are committed now. */
     void afterCatalogUpdate(Step<LeaderReply> next) {
-        LeaderRequest barrier = service.newRequest(login).setBarrier(CatalogBarrier.getDefaultInstance()).build();
+        LeaderRequest barrier = service.newRequest(login)
+                .setBarrier(CatalogBarrier.getDefaultInstance())
+                .build();
         service.leader().call(barrier, reply -> execute(next, reply));
     }
 

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.gateway.service.FencedRefusals;
+
 /** What the handlers of API requests share in one account. */
 record ApiContext(
         JetStreamContext service,
@@ -8,7 +11,12 @@ record ApiContext(
         FencedRefusals refusals,
         Advisories advisories,
         ApiCounters counters) {
-    ApiContext(JetStreamContext service, String domain, Responses responses, FencedRefusals refusals, Advisories advisories) {
+    ApiContext(
+            JetStreamContext service,
+            String domain,
+            Responses responses,
+            FencedRefusals refusals,
+            Advisories advisories) {
         this(service, domain, responses, refusals, advisories, new ApiCounters());
     }
 }

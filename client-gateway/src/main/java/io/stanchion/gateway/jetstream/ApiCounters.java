@@ -1,5 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
+import java.util.concurrent.atomic.LongAdder;
+
 /** Counts the API requests of one account on this node. Thread-safe. */
 final class ApiCounters {
     private final LongAdder requests = new LongAdder();

@@ -1,5 +1,23 @@
 package io.stanchion.gateway.jetstream;
 
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.jetstream.config.SubjectAccess;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.publish.StreamCapture;
+import io.stanchion.gateway.jetstream.reply.ReplyAddress;
+import io.stanchion.proto.JetStreamError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
 /** Receives all requests under {@code $JS.API.}, and passes each to its handler. Runs on the thread that brings the request. */
 final class ApiSubjects {
     static final String PREFIX = "$JS.API.";
@@ -31,14 +49,16 @@ final class ApiSubjects {
     }
 
     List<Interest> subscribe() {
-        Interest plain = router.subscribe(patternOf(PREFIX), null, Scope.NODE, request -> onRequest(request, pathOf(request, PREFIX)));
+        Interest plain = router.subscribe(
+                patternOf(PREFIX), null, Scope.NODE, request -> onRequest(request, pathOf(request, PREFIX)));
         if (context.domain().isEmpty()) {
             return List.of(plain);
         }
         String alias = "$JS." + context.domain() + ".API.";
         return List.of(
                 plain,
-                router.subscribe(patternOf(alias), null, Scope.NODE, request -> onAliasRequest(request, pathOf(request, alias))),
+                router.subscribe(
+                        patternOf(alias), null, Scope.NODE, request -> onAliasRequest(request, pathOf(request, alias))),
                 router.subscribe(patternOf(alias + BUCKETS), null, Scope.STREAM, put -> onAliasPut(put, alias)));
     }
 
@@ -56,12 +76,15 @@ final class ApiSubjects {
         List<Subscriber> subscribers = new ArrayList<>();
         router.forEachPlain(key, subscribers::add);
         return isPermitted(put, key)
-                && subscribers.stream().filter(StreamCapture.class::isInstance).anyMatch(stream -> stream.deliver(put.withSubjects(key, put.reply())));
+                && subscribers.stream()
+                        .filter(StreamCapture.class::isInstance)
+                        .anyMatch(stream -> stream.deliver(put.withSubjects(key, put.reply())));
     }
 
     private static boolean isPermitted(Message request, Subject subject) {
         Sender sender = Objects.requireNonNull(request.sender());
-        return !sender.login().isRestricted() || SubjectAccess.permissionsOf(sender).publish().permits(subject);
+        return !sender.login().isRestricted()
+                || SubjectAccess.permissionsOf(sender).publish().permits(subject);
     }
 
     /** As in nats-server, an unknown subject gets no answer: clients would take a 503 status for "JetStream is not enabled". */
@@ -101,8 +124,11 @@ final class ApiSubjects {
             case CONSUMER_LIST -> ConsumerApi.list(call);
             case CONSUMER_DELETE -> ConsumerApi.delete(call);
             case STREAM_SNAPSHOT, STREAM_RESTORE -> throw new ApiException(JetStreamError.NOT_SUPPORTED_IN_CLUSTER);
-            case STREAM_PEER_REMOVE, META_STEP_DOWN, SERVER_REMOVE -> throw new ApiException(JetStreamError.CLUSTER_REQUIRED);
-            case CONSUMER_PAUSE, CONSUMER_UNPIN, CONSUMER_RESET -> throw new ApiException(JetStreamError.NOT_SUPPORTED, call.endpoint().path());
+            case STREAM_PEER_REMOVE, META_STEP_DOWN, SERVER_REMOVE ->
+                throw new ApiException(JetStreamError.CLUSTER_REQUIRED);
+            case CONSUMER_PAUSE, CONSUMER_UNPIN, CONSUMER_RESET ->
+                throw new ApiException(
+                        JetStreamError.NOT_SUPPORTED, call.endpoint().path());
         }
     }
 

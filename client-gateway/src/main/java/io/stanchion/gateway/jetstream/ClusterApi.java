@@ -1,5 +1,16 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.jetstream.json.AccountInfoJson;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.gateway.jetstream.json.Json;
+import io.stanchion.gateway.jetstream.json.Success;
+import io.stanchion.gateway.jetstream.reply.Headers;
+import io.stanchion.proto.jetstream.AccountQuery;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.StepDownQuery;
+import org.jspecify.annotations.Nullable;
+
 /** The API requests about the account and the cluster. Runs on the thread {@code jetstream-api}. */
 final class ClusterApi {
     record StepDownRequest(@Nullable Preference placement) {}
@@ -12,14 +23,19 @@ final class ClusterApi {
         ApiContext context = call.context();
         call.query(Query.newBuilder().setAccountInfo(AccountQuery.getDefaultInstance()), reply -> {
             ApiCounters counters = context.counters();
-            AccountInfoJson.Api api = new AccountInfoJson.Api(Headers.API_LEVEL, counters.requests(), counters.errors());
+            AccountInfoJson.Api api =
+                    new AccountInfoJson.Api(Headers.API_LEVEL, counters.requests(), counters.errors());
             call.respond(AccountInfoJson.of(reply.getAccount(), context.domain(), api));
         });
     }
 
     static void stepDown(ApiCall call) throws ApiException {
-        Preference placement = FlatJson.isJson(call.body()) ? Json.read(call.body(), StepDownRequest.class).placement() : null;
-        StepDownQuery.Builder query = StepDownQuery.newBuilder().setConsumer(call.consumer()).setPreferred(placement == null ? "" : placement.preferred());
+        Preference placement = FlatJson.isJson(call.body())
+                ? Json.read(call.body(), StepDownRequest.class).placement()
+                : null;
+        StepDownQuery.Builder query = StepDownQuery.newBuilder()
+                .setConsumer(call.consumer())
+                .setPreferred(placement == null ? "" : placement.preferred());
         call.query(Query.newBuilder().setStepDown(query), reply -> call.respond(Success.TRUE));
     }
 }

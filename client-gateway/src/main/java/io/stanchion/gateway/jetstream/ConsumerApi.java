@@ -2,6 +2,33 @@ package io.stanchion.gateway.jetstream;
 
 import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.config.ConsumerRules;
+import io.stanchion.gateway.jetstream.config.SubjectAccess;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.ConsumerConfigJson;
+import io.stanchion.gateway.jetstream.json.ConsumerInfoJson;
+import io.stanchion.gateway.jetstream.json.Json;
+import io.stanchion.gateway.jetstream.json.Paging;
+import io.stanchion.gateway.jetstream.json.Success;
+import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.Recipient;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.jetstream.ConsumerCommandReply;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerQuery;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.ListQuery;
+import io.stanchion.proto.jetstream.PutConsumerProto;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /** The API requests about consumers. Runs on the thread {@code jetstream-api}. */
 final class ConsumerApi {
     private static final int GENERATED_NAME_LENGTH = 8;
@@ -20,14 +47,21 @@ final class ConsumerApi {
             throw new ApiException(JetStreamError.CONSUMER_CONFIG_REQUIRED);
         }
         JetStreamContext service = call.context().service();
-        ConsumerConfig config = ConsumerRules.complete(withSubjectNames(call, request.config.toProto()), service.settings().get());
+        ConsumerConfig config = ConsumerRules.complete(
+                withSubjectNames(call, request.config.toProto()),
+                service.settings().get());
         Recipient recipient = config.getDeliverSubject().isEmpty()
                 ? Recipient.ofJetStream(call.login(), false)
                 : SubjectAccess.recipient(call.login(), call.permissions(), Subject.of(config.getDeliverSubject()));
-        put(call, PutConsumerProto.newBuilder()
+        put(
+                call,
+                PutConsumerProto.newBuilder()
                         .setAccount(service.account())
                         .setStream(call.stream())
-                        .setName(config.getName().isEmpty() ? Nuid.next().substring(0, GENERATED_NAME_LENGTH) : config.getName())
+                        .setName(
+                                config.getName().isEmpty()
+                                        ? Nuid.next().substring(0, GENERATED_NAME_LENGTH)
+                                        : config.getName())
                         .setConfig(config)
                         .setAction(actionOf(request.action))
                         .setRequester(recipient.toRequester())
@@ -35,7 +69,8 @@ final class ConsumerApi {
     }
 
     /** Permissions are written against the name and the filter in the subject, so the body must not name others. */
-    private static ConsumerConfig.Builder withSubjectNames(ApiCall call, ConsumerConfig.Builder config) throws ApiException {
+    private static ConsumerConfig.Builder withSubjectNames(ApiCall call, ConsumerConfig.Builder config)
+            throws ApiException {
         String durable = config.getDurableName();
         if (call.consumer().isEmpty()) {
             refuseIf(!durable.isEmpty(), JetStreamError.EPHEMERAL_WITH_DURABLE_NAME);
@@ -44,7 +79,9 @@ final class ConsumerApi {
         refuseIf(call.endpoint() == Endpoint.DURABLE_CREATE && durable.isEmpty(), JetStreamError.DURABLE_NAME_NOT_SET);
         refuseIf(!durable.isEmpty() && !durable.equals(call.consumer()), JetStreamError.DURABLE_NAME_MISMATCH);
         refuseIf(
-                call.endpoint() == Endpoint.DURABLE_CREATE && !config.getName().isEmpty() && !config.getName().equals(durable),
+                call.endpoint() == Endpoint.DURABLE_CREATE
+                        && !config.getName().isEmpty()
+                        && !config.getName().equals(durable),
                 JetStreamError.DURABLE_AND_NAME_DIFFER);
         if (!call.filter().isEmpty()) {
             refuseIf(config.getFilterSubjectsCount() > 0, JetStreamError.MULTIPLE_FILTERS_IN_SUBJECT);
@@ -68,7 +105,8 @@ final class ConsumerApi {
             ConsumerCommandReply reply = applied.getConsumer();
             String bound = reply.getDeliverSubject();
             if (!reply.hasError()) {
-                respondWithInfo(call, ConsumerQuery.newBuilder().setName(put.getName()).setAsCreated(reply.getCreated()));
+                respondWithInfo(
+                        call, ConsumerQuery.newBuilder().setName(put.getName()).setAsCreated(reply.getCreated()));
             } else if (!bound.isEmpty()
                     && put.getUnboundSubject().isEmpty()
                     && !call.context().service().router().hasInterest(Subject.of(bound))) {
@@ -85,7 +123,9 @@ final class ConsumerApi {
     }
 
     private static void respondWithInfo(ApiCall call, ConsumerQuery.Builder query) {
-        call.query(Query.newBuilder().setConsumerInfo(query), reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster())));
+        call.query(
+                Query.newBuilder().setConsumerInfo(query),
+                reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster())));
     }
 
     static void names(ApiCall call) throws ApiException {
@@ -93,16 +133,22 @@ final class ConsumerApi {
     }
 
     static void list(ApiCall call) throws ApiException {
-        list(call, ListQuery.newBuilder().setLimit(Paging.INFOS_MAX), reply -> reply.getConsumersList().stream()
-                .map(info -> ConsumerInfoJson.of(info, reply.getCluster()))
-                .toList());
+        list(
+                call,
+                ListQuery.newBuilder().setLimit(Paging.INFOS_MAX),
+                reply -> reply.getConsumersList().stream()
+                        .map(info -> ConsumerInfoJson.of(info, reply.getCluster()))
+                        .toList());
     }
 
-    private static void list(ApiCall call, ListQuery.Builder query, Function<QueryReply, List<?>> entriesOf) throws ApiException {
+    private static void list(ApiCall call, ListQuery.Builder query, Function<QueryReply, List<?>> entriesOf)
+            throws ApiException {
         query.setOffset(Paging.offsetOf(call.options()));
         call.query(Query.newBuilder().setConsumers(query), reply -> {
             List<?> entries = entriesOf.apply(reply);
-            call.respond(Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), entries.size()), new Consumers(entries));
+            call.respond(
+                    Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), entries.size()),
+                    new Consumers(entries));
         });
     }
 

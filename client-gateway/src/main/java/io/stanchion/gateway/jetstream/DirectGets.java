@@ -1,5 +1,26 @@
 package io.stanchion.gateway.jetstream;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.jetstream.config.Names;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.gateway.jetstream.json.Times;
+import io.stanchion.gateway.jetstream.reply.Headers;
+import io.stanchion.gateway.jetstream.reply.ReplyAddress;
+import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.MessageQuery;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StoredMessage;
+import java.util.Objects;
+
 /** Answers direct gets with the stored message or a status. Works on the threads that bring the request and the leader's reply. Thread-safe. */
 final class DirectGets {
     private static final ByteString NO_HEADERS = ByteString.copyFromUtf8("NATS/1.0\r\n");
@@ -10,7 +31,8 @@ final class DirectGets {
     private final JetStreamContext context;
     private final Responses responses;
 
-    private record Get(String stream, MessageSelection selection, Subject subject, ReplyAddress replyTo, Charge charge) {}
+    private record Get(
+            String stream, MessageSelection selection, Subject subject, ReplyAddress replyTo, Charge charge) {}
 
     DirectGets(JetStreamContext context, Responses responses) {
         this.context = context;
@@ -49,7 +71,8 @@ final class DirectGets {
             return selection;
         }
         ApiException.refuseIf(!selection.isEmpty() || !Names.isPattern(subject), JetStreamError.BAD_REQUEST);
-        return new MessageSelection(MessageQuery.newBuilder().setLastBySubject(subject).build(), selection.withHeaders());
+        return new MessageSelection(
+                MessageQuery.newBuilder().setLastBySubject(subject).build(), selection.withHeaders());
     }
 
     private static String statusOf(ApiError error) {
@@ -63,8 +86,15 @@ final class DirectGets {
     }
 
     private void ask(Get get) {
-        Query.Builder query = Query.newBuilder().setStream(get.stream).setMessage(get.selection.query().toBuilder().setDirect(true));
-        context.leader().call(context.newRequest(get.replyTo.recipient().login()).setRead(query).build(), reply -> onReply(get, reply));
+        Query.Builder query = Query.newBuilder()
+                .setStream(get.stream)
+                .setMessage(get.selection.query().toBuilder().setDirect(true));
+        context.leader()
+                .call(
+                        context.newRequest(get.replyTo.recipient().login())
+                                .setRead(query)
+                                .build(),
+                        reply -> onReply(get, reply));
     }
 
     private void onReply(Get get, LeaderReply reply) {

@@ -1,5 +1,11 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.jetstream.json.ErrorJson;
+import io.stanchion.proto.jetstream.ApiError;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /** The subjects of the API that are answered with JSON. */
 enum Endpoint {
     ACCOUNT_INFO("INFO", 0, "account_info"),
@@ -55,7 +61,9 @@ enum Endpoint {
         for (Endpoint endpoint : ALL) {
             int end = endpoint.path.length();
             if (subject.startsWith(endpoint.path) && (subject.length() == end || subject.charAt(end) == '.')) {
-                List<String> found = subject.length() == end ? List.of() : List.of(subject.substring(end + 1).split("\\.", ARGUMENTS_MAX));
+                List<String> found = subject.length() == end
+                        ? List.of()
+                        : List.of(subject.substring(end + 1).split("\\.", ARGUMENTS_MAX));
                 boolean fits = found.size() == endpoint.arguments || (endpoint == CONSUMER_CREATE && !found.isEmpty());
                 return fits ? new Match(endpoint, found) : null;
             }
@@ -75,10 +83,12 @@ enum Endpoint {
     /** The response to a failed request. Some responses keep their fixed fields then. */
     byte[] failure(ApiError error) {
         String fields = switch (this) {
-            case STREAM_INFO, STREAM_NAMES, STREAM_LIST, CONSUMER_NAMES, CONSUMER_LIST -> ",\"total\":0,\"offset\":0,\"limit\":0";
+            case STREAM_INFO, STREAM_NAMES, STREAM_LIST, CONSUMER_NAMES, CONSUMER_LIST ->
+                ",\"total\":0,\"offset\":0,\"limit\":0";
             case STREAM_PURGE -> ",\"purged\":0";
             default -> "";
         };
-        return ("{\"type\":\"" + type + "\",\"error\":" + ErrorJson.of(error).toJson() + fields + "}").getBytes(StandardCharsets.UTF_8);
+        return ("{\"type\":\"" + type + "\",\"error\":" + ErrorJson.of(error).toJson() + fields + "}")
+                .getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -1,5 +1,18 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import java.util.function.Supplier;
+
 /**
  * The dependencies of the JetStream service of one account. The suppliers are called on any thread, and must not block.
  *

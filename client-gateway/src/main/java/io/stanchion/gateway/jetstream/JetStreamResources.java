@@ -1,5 +1,16 @@
 package io.stanchion.gateway.jetstream;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.jetstream.publish.Publishers;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** What the JetStream services of all accounts on a node share: a thread for JSON, and memory for open requests. Thread-safe. */
 public final class JetStreamResources implements AutoCloseable {
     /** The divisor of the heap size. */

@@ -1,5 +1,20 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.jetstream.publish.PublishContext;
+import io.stanchion.gateway.jetstream.publish.StreamCapture;
+import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.StreamConfig;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
 /**
  * The JetStream service of one node for the clients of one account. Thread-safe.
  *
@@ -30,12 +45,22 @@ public final class JetStreamService implements AutoCloseable {
         this.pulls = new PullRequests(context, responses);
         this.api = new ApiSubjects(new ApiContext(context, domain, responses, refusals, advisories), pulls);
         this.publishing = new PublishContext(
-                context.account(), domain, context.router(), context.log(), refusals, responses, context.resources().publishers());
+                context.account(),
+                domain,
+                context.router(),
+                context.log(),
+                refusals,
+                responses,
+                context.resources().publishers());
     }
 
     /** Tells the clients of an account without JetStream so, until the result is closed. */
     public static Interest refuse(Router router) {
-        return router.subscribe(ApiSubjects.patternOf(ApiSubjects.PREFIX), null, Scope.NODE, request -> ApiSubjects.refuse(router, request));
+        return router.subscribe(
+                ApiSubjects.patternOf(ApiSubjects.PREFIX),
+                null,
+                Scope.NODE,
+                request -> ApiSubjects.refuse(router, request));
     }
 
     public synchronized void start() {
@@ -51,7 +76,10 @@ public final class JetStreamService implements AutoCloseable {
 
     private StreamInterests newStream(String name) {
         return new StreamInterests(
-                context.router(), name, new StreamCapture(publishing, name), new AckRequests(context, responses, pulls, name));
+                context.router(),
+                name,
+                new StreamCapture(publishing, name),
+                new AckRequests(context, responses, pulls, name));
     }
 
     public synchronized void onStreamDeleted(String name) {

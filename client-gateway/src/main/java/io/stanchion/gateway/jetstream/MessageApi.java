@@ -1,5 +1,19 @@
 package io.stanchion.gateway.jetstream;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.jetstream.config.Names;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.gateway.jetstream.json.Success;
+import io.stanchion.gateway.jetstream.json.Times;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.stream.PurgeProto;
+import io.stanchion.proto.stream.StreamCommand;
+import java.util.Base64;
+
 /** The API requests that read or remove the messages of a stream. Runs on the thread {@code jetstream-api}. */
 final class MessageApi {
     record Purged(boolean success, @JsonInclude long purged) {}

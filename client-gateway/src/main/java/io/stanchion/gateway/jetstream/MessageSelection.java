@@ -1,8 +1,17 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.jetstream.config.Names;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.gateway.jetstream.json.Times;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.MessageQuery;
+import java.util.List;
+
 /** The message that a get asks for, through the JSON API or as a direct get. */
 record MessageSelection(MessageQuery query, boolean withHeaders) {
-    private static final List<String> OF_BATCHES = List.of("batch", "max_bytes", "multi_last", "up_to_seq", "up_to_time");
+    private static final List<String> OF_BATCHES =
+            List.of("batch", "max_bytes", "multi_last", "up_to_seq", "up_to_time");
 
     /** Refuses fields that exclude each other as a bad request. */
     static MessageSelection of(FlatJson request) throws ApiException {
@@ -18,7 +27,8 @@ record MessageSelection(MessageQuery query, boolean withHeaders) {
         boolean hasStart = query.getSeq() > 0 || query.hasStartTimeNanos();
         ApiException.refuseIf(
                 (query.getSeq() > 0 && query.hasStartTimeNanos())
-                        || (!query.getLastBySubject().isEmpty() && (hasStart || !query.getNextBySubject().isEmpty())),
+                        || (!query.getLastBySubject().isEmpty()
+                                && (hasStart || !query.getNextBySubject().isEmpty())),
                 JetStreamError.BAD_REQUEST);
         return new MessageSelection(query.build(), !request.flag("no_hdr"));
     }

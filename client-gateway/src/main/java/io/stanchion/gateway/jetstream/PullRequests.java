@@ -1,11 +1,29 @@
 package io.stanchion.gateway.jetstream;
 
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.config.Names;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.gateway.jetstream.reply.Headers;
+import io.stanchion.gateway.jetstream.reply.ReplyAddress;
+import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.PullRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
 /**
  * Reads pull requests and passes them to the leader, which sends the messages. This class sends only the statuses that the leader cannot know.
  * Runs on the thread that brings the request. Thread-safe.
  */
 final class PullRequests {
-    private static final List<String> OF_PRIORITY_GROUPS = List.of("group", "id", "min_pending", "min_ack_pending", "priority");
+    private static final List<String> OF_PRIORITY_GROUPS =
+            List.of("group", "id", "min_pending", "min_ack_pending", "priority");
     private static final String BAD_REQUEST = "400 Bad Request - ";
 
     private final JetStreamContext context;
@@ -44,9 +62,13 @@ final class PullRequests {
             responses.sendStatus(inbox, BAD_REQUEST + "heartbeat value too large");
             return;
         }
-        pull.setInbox(UnsafeByteOperations.unsafeWrap(inbox.subject().array())).setRequester(inbox.recipient().toRequester());
+        pull.setInbox(UnsafeByteOperations.unsafeWrap(inbox.subject().array()))
+                .setRequester(inbox.recipient().toRequester());
         LeaderRequest call = context.newRequest(inbox.recipient().login())
-                .setConsumer(ConsumerRequest.newBuilder().setStream(stream).setConsumer(consumer).setPull(pull))
+                .setConsumer(ConsumerRequest.newBuilder()
+                        .setStream(stream)
+                        .setConsumer(consumer)
+                        .setPull(pull))
                 .build();
         Subject subject = request.subject();
         Runnable send = () -> context.leader().call(call, reply -> onEnded(inbox, subject, reply));
@@ -62,7 +84,8 @@ final class PullRequests {
     private static PullRequest.Builder read(byte[] body) throws ApiException {
         PullRequest.Builder pull = PullRequest.newBuilder();
         if (!FlatJson.isJson(body)) {
-            return pull.setBatch(Math.max(1, Headers.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
+            return pull.setBatch(
+                    Math.max(1, Headers.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
         }
         FlatJson options = FlatJson.read(body);
         options.refuseUnsupported(OF_PRIORITY_GROUPS);

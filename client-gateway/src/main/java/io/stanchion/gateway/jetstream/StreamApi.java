@@ -1,5 +1,27 @@
 package io.stanchion.gateway.jetstream;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.gateway.jetstream.config.Names;
+import io.stanchion.gateway.jetstream.config.StreamRules;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.gateway.jetstream.json.Paging;
+import io.stanchion.gateway.jetstream.json.StreamConfigJson;
+import io.stanchion.gateway.jetstream.json.StreamInfoJson;
+import io.stanchion.gateway.jetstream.json.Success;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.ListQuery;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.proto.jetstream.StreamQuery;
+import io.stanchion.proto.stream.DeleteStreamProto;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.proto.stream.StreamReply;
+import java.util.List;
+import java.util.function.Function;
+
 /** The API requests about streams. Runs on the thread {@code jetstream-api}. */
 final class StreamApi {
     record Created(boolean didCreate) {}
@@ -10,42 +32,59 @@ final class StreamApi {
 
     static void create(ApiCall call) throws ApiException {
         StreamConfig config = rules(call).forCreate(call.stream(), StreamConfigJson.read(call.body()));
-        call.append(StreamCommand.newBuilder().setCreate(config), reply -> call.afterCatalogUpdate(updated -> {
-            if (!reply.getExisted()) {
-                advise(call, Advisory.Kind.STREAM_CREATED);
-            }
-            call.respond(infoOf(call, config, reply), new Created(true));
-        }));
+        call.append(
+                StreamCommand.newBuilder().setCreate(config),
+                reply -> call.afterCatalogUpdate(updated -> {
+                    if (!reply.getExisted()) {
+                        advise(call, Advisory.Kind.STREAM_CREATED);
+                    }
+                    call.respond(infoOf(call, config, reply), new Created(true));
+                }));
     }
 
     static void update(ApiCall call) throws ApiException {
         StreamConfig config = rules(call).forUpdate(call.stream(), StreamConfigJson.read(call.body()));
-        call.append(StreamCommand.newBuilder().setUpdate(config), reply -> call.afterCatalogUpdate(updated -> {
-            advise(call, Advisory.Kind.STREAM_UPDATED);
-            call.respond(infoOf(call, config, reply));
-        }));
+        call.append(
+                StreamCommand.newBuilder().setUpdate(config),
+                reply -> call.afterCatalogUpdate(updated -> {
+                    advise(call, Advisory.Kind.STREAM_UPDATED);
+                    call.respond(infoOf(call, config, reply));
+                }));
     }
 
     static void delete(ApiCall call) throws ApiException {
         call.requireEmptyBody();
-        call.append(StreamCommand.newBuilder().setDelete(DeleteStreamProto.getDefaultInstance()), reply -> call.afterCatalogUpdate(updated -> {
-            advise(call, Advisory.Kind.STREAM_DELETED);
-            call.respond(Success.TRUE);
-        }));
+        call.append(
+                StreamCommand.newBuilder().setDelete(DeleteStreamProto.getDefaultInstance()),
+                reply -> call.afterCatalogUpdate(updated -> {
+                    advise(call, Advisory.Kind.STREAM_DELETED);
+                    call.respond(Success.TRUE);
+                }));
     }
 
     private static StreamRules rules(ApiCall call) {
         JetStreamContext service = call.context().service();
-        return new StreamRules(service.settings().get(), 1 + service.cluster().get().getReplicasCount(), call.permissions());
+        return new StreamRules(
+                service.settings().get(), 1 + service.cluster().get().getReplicasCount(), call.permissions());
     }
 
     private static void advise(ApiCall call, Advisory.Kind kind) {
-        call.context().advisories().publish(Advisory.newBuilder().setKind(kind).setStream(call.stream()).build());
+        call.context()
+                .advisories()
+                .publish(Advisory.newBuilder()
+                        .setKind(kind)
+                        .setStream(call.stream())
+                        .build());
     }
 
     private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
-        StreamInfo info = StreamInfo.newBuilder().setConfig(config).setCreatedNanos(reply.getCreatedNanos()).setState(reply.getState()).build();
-        return StreamInfoJson.of(info, call.context().service().cluster().get(), call.context().domain());
+        StreamInfo info = StreamInfo.newBuilder()
+                .setConfig(config)
+                .setCreatedNanos(reply.getCreatedNanos())
+                .setState(reply.getState())
+                .build();
+        return StreamInfoJson.of(
+                info, call.context().service().cluster().get(), call.context().domain());
     }
 
     static void info(ApiCall call) throws ApiException {
@@ -58,7 +97,11 @@ final class StreamApi {
         call.query(Query.newBuilder().setStreamInfo(query), reply -> {
             StreamInfo info = reply.getStreams(0);
             call.respond(
-                    Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), info.getState().getSubjectsCount()),
+                    Paging.of(
+                            reply.getTotal(),
+                            query.getOffset(),
+                            query.getLimit(),
+                            info.getState().getSubjectsCount()),
                     StreamInfoJson.of(info, reply.getCluster(), call.context().domain()));
         });
     }
@@ -68,17 +111,24 @@ final class StreamApi {
     }
 
     static void list(ApiCall call) throws ApiException {
-        list(call, ListQuery.newBuilder().setLimit(Paging.INFOS_MAX), reply -> reply.getStreamsList().stream()
-                .map(info -> StreamInfoJson.of(info, reply.getCluster(), call.context().domain()))
-                .toList());
+        list(
+                call,
+                ListQuery.newBuilder().setLimit(Paging.INFOS_MAX),
+                reply -> reply.getStreamsList().stream()
+                        .map(info -> StreamInfoJson.of(
+                                info, reply.getCluster(), call.context().domain()))
+                        .toList());
     }
 
-    private static void list(ApiCall call, ListQuery.Builder query, Function<QueryReply, List<?>> entriesOf) throws ApiException {
+    private static void list(ApiCall call, ListQuery.Builder query, Function<QueryReply, List<?>> entriesOf)
+            throws ApiException {
         FlatJson options = call.options();
         query.setSubject(Names.filterOf(options, "subject")).setOffset(Paging.offsetOf(options));
         call.query(Query.newBuilder().setStreams(query), reply -> {
             List<?> entries = entriesOf.apply(reply);
-            call.respond(Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), entries.size()), new Streams(entries));
+            call.respond(
+                    Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), entries.size()),
+                    new Streams(entries));
         });
     }
 }

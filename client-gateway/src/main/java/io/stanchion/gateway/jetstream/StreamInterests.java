@@ -1,5 +1,18 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.jetstream.publish.StreamCapture;
+import io.stanchion.proto.jetstream.StreamConfig;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
 /**
  * The subscriptions of a service for one stream: its subjects, and the acks of its consumers. Acks for other streams may belong to a server
  * behind a link. Guarded by the {@link JetStreamService}.
@@ -15,18 +28,21 @@ final class StreamInterests {
         this.capture = capture;
         this.consumers = List.of(
                 router.subscribe(Subject.of(AckRequests.ACKS + name + ".>"), null, Scope.NODE, acks::onAck),
-                router.subscribe(Subject.of(AckRequests.FLOW_CONTROL + name + ".*.*"), null, Scope.NODE, acks::onFlowControl));
+                router.subscribe(
+                        Subject.of(AckRequests.FLOW_CONTROL + name + ".*.*"), null, Scope.NODE, acks::onFlowControl));
     }
 
     /** Subscribes before it unsubscribes, so that a subject that both configurations cover is never without its stream. */
     void update(StreamConfig config) {
         capture.configure(config);
         for (String subject : config.getSubjectsList()) {
-            bySubject.computeIfAbsent(subject, added -> router.subscribe(Subject.of(added), null, Scope.STREAM, capture));
+            bySubject.computeIfAbsent(
+                    subject, added -> router.subscribe(Subject.of(added), null, Scope.STREAM, capture));
         }
         Set<String> removed = new HashSet<>(bySubject.keySet());
         config.getSubjectsList().forEach(removed::remove);
-        removed.forEach(subject -> Objects.requireNonNull(bySubject.remove(subject)).close());
+        removed.forEach(
+                subject -> Objects.requireNonNull(bySubject.remove(subject)).close());
     }
 
     void close() {

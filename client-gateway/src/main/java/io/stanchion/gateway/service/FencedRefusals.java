@@ -1,7 +1,6 @@
-package io.stanchion.gateway.stan;
+package io.stanchion.gateway.service;
 
 import io.stanchion.gateway.core.LinkSender;
-import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.TickProto;
@@ -19,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>So a refusal waits until the log has accepted an empty command with the same epoch. A successor receives only requests that were sent
  * after the end of that epoch. Without this confirmation the refusal is dropped, and the client sees a timeout. Thread-safe.
  */
-final class FencedRefusals {
+public final class FencedRefusals {
     /** For all accounts of this node. Further refusals are dropped. */
-    static final long BYTES_MAX = 8 << 20;
+    public static final long BYTES_MAX = 8 << 20;
 
     private final ReplicatedLog log;
 
@@ -31,7 +30,7 @@ final class FencedRefusals {
 
     private record Held(LinkSender link, int bytes, Runnable send) {}
 
-    FencedRefusals(ReplicatedLog log) {
+    public FencedRefusals(ReplicatedLog log) {
         this.log = log;
     }
 
@@ -39,7 +38,7 @@ final class FencedRefusals {
      * @param epoch of the request; 0 sends the refusal at once
      * @param heldBytes the memory that {@code send} retains
      */
-    void send(LinkSender link, long epoch, Refusal reason, int heldBytes, Runnable send) {
+    public void send(LinkSender link, long epoch, Refusal reason, int heldBytes, Runnable send) {
         if (epoch == 0) {
             send.run();
         } else if (reason.getCode() != Refusal.Code.LINK_REASSIGNED) {

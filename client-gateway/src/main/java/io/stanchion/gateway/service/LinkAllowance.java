@@ -1,5 +1,9 @@
 package io.stanchion.gateway.service;
 
+import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.proto.Refusals;
+import io.stanchion.proto.command.Refusal;
+
 /**
  * Decides whether a request from a link enters a saturated log. A client would be paused, but a pause would stall all other clients behind the
  * link, and the other server closes a link that does not read. So the request is refused instead.

@@ -1,5 +1,9 @@
 package io.stanchion.gateway.service;
 
+import io.netty.buffer.ByteBuf;
+import io.stanchion.proto.command.Refusal;
+import org.jspecify.annotations.Nullable;
+
 /** One message on its way into the log, for a channel or for a stream. */
 public interface LoggedMessage {
     /** The name of the channel or stream, with its account. */

@@ -9,7 +9,7 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.LargestHolders;
 import io.stanchion.gateway.core.memory.LargestHolders.Held;
-import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,11 @@ final class PendingReplies {
 
     private volatile boolean empty = true;
 
-    private record Address(Subject inbox, Login login) {}
+    private record Address(Subject inbox, @Nullable Recipient recipient) {
+        String user() {
+            return recipient == null ? "" : recipient.login().user();
+        }
+    }
 
     /** The responses that wait for one inbox. */
     private static final class Inbox {
@@ -71,7 +76,7 @@ final class PendingReplies {
         }
 
         Held<Inbox> sample() {
-            return new Held<>(ClientMemory.Owner.of("", address.login.user(), 0), this, bytes);
+            return new Held<>(ClientMemory.Owner.of("", address.user(), 0), this, bytes);
         }
     }
 
@@ -81,8 +86,8 @@ final class PendingReplies {
         this.nanoTime = nanoTime;
     }
 
-    void hold(Subject subject, Login login, byte[] payload) {
-        Address to = new Address(subject, login);
+    void hold(Subject subject, @Nullable Recipient recipient, byte[] payload) {
+        Address to = new Address(subject, recipient);
         lock.lock();
         try {
             Inbox inbox = inboxes.get(to);
@@ -156,7 +161,7 @@ final class PendingReplies {
             while (entries.hasNext()) {
                 Map.Entry<Address, Inbox> entry = entries.next();
                 Address to = entry.getKey();
-                boolean isThere = bus.destination(to.inbox, Message.recipientOf(to.login)) != null;
+                boolean isThere = bus.destination(to.inbox, to.recipient) != null;
                 if (isThere) {
                     entry.getValue().payloads.forEach(payload -> send(to, payload));
                 }
@@ -178,7 +183,7 @@ final class PendingReplies {
 
     private void send(Address to, byte[] payload) {
         ByteBuf content = Unpooled.wrappedBuffer(payload);
-        bus.publish(Message.to(to.login, to.inbox, null, content));
+        bus.publish(new Message(to.inbox, null, 0, content, null, null, to.recipient));
         content.release();
     }
 }

@@ -8,7 +8,9 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends responses. A request without a reply subject gets none. A response whose inbox has no subscriber at the moment is kept for a while,
@@ -31,13 +33,18 @@ public final class Replies {
 
     /** Returns false if the response has to wait for its receiver. */
     public boolean send(Subject to, Login login, byte[] payload) {
+        return send(to, Message.recipientOf(login), payload);
+    }
+
+    /** Returns false if the response has to wait for its receiver. */
+    public boolean send(Subject to, @Nullable Recipient recipient, byte[] payload) {
         ByteBuf content = Unpooled.wrappedBuffer(payload);
-        Message message = Message.to(login, to, null, content);
+        Message message = new Message(to, null, 0, content, null, null, recipient);
         // Another node accepts the message even if only other users subscribe there.
-        boolean isAway = message.recipient() != null && bus.destination(to, message.recipient()) == null;
+        boolean isAway = message.isPrivate() && bus.destination(to, recipient) == null;
         boolean isSent = !isAway && bus.publish(message);
         if (!isSent) {
-            held.hold(to, login, payload);
+            held.hold(to, recipient, payload);
         }
         content.release();
         return isSent;

@@ -3,6 +3,8 @@ package io.stanchion.gateway.stan;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.gateway.service.LinkAllowance;
 import io.stanchion.gateway.service.Publication;
 import io.stanchion.proto.command.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,7 @@ final class LinkPublication implements Publication {
     }
 
     int pendingBytes() {
-        return recordBytes() + answerBytes() + RequestLog.REQUEST_BYTES;
+        return recordBytes() + answerBytes() + LinkAllowance.REQUEST_BYTES;
     }
 
     @Override
@@ -50,7 +52,7 @@ final class LinkPublication implements Publication {
         link.addPendingBytes(-pendingBytes());
         publication.releaseContent();
         refusals.send(
-                link, epoch, reason, answerBytes() + RequestLog.REQUEST_BYTES, () -> publication.onRefused(reason));
+                link, epoch, reason, answerBytes() + LinkAllowance.REQUEST_BYTES, () -> publication.onRefused(reason));
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.service.Caller;
+import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.gateway.service.LinkAllowance;
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,21 +16,12 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>It carries the {@link LinkSender#epoch epoch} of its link. Only the first command of a request needs the epoch: if that command is applied,
  *       no other node works on the request.
- *   <li>It is refused if the log is saturated. A client would be paused, but a pause would stall all other clients behind the link, and the
- *       other server closes a link that does not read.
+ *   <li>It is refused if the log is saturated, see {@link LinkAllowance}.
  * </ul>
  *
  * <p>Both methods must be called during the delivery of the request, on the same thread.
  */
 final class RequestLog {
-    /** A link may have this much in a saturated log. So a link with little traffic is not refused because of other publishers. */
-    static final int ALLOWANCE_BYTES = 256 << 10;
-
-    /** The heap that a queued request takes besides its payload. */
-    static final int REQUEST_BYTES = 512;
-
-    private static final Refusal OVERLOADED = Refusals.of(Refusal.Code.OVERLOADED);
-
     private final ReplicatedLog log;
     private final FencedRefusals refusals;
 
@@ -47,7 +38,7 @@ final class RequestLog {
             return;
         }
         long epoch = link.epoch();
-        int bytes = command.getSerializedSize() + REQUEST_BYTES;
+        int bytes = command.getSerializedSize() + LinkAllowance.REQUEST_BYTES;
         Consumer<ReplyProto> onAnswer = reply -> {
             link.addPendingBytes(-bytes);
             if (reply.hasRefusal()) {
@@ -56,10 +47,11 @@ final class RequestLog {
                 onReply.accept(reply);
             }
         };
-        if (isAdmitted(link, bytes)) {
+        if (LinkAllowance.admit(link, bytes, log)) {
             log.append(channel, command.toBuilder().setLinkEpoch(epoch).build(), onAnswer);
         } else {
-            onAnswer.accept(ReplyProto.newBuilder().setRefusal(OVERLOADED).build());
+            onAnswer.accept(
+                    ReplyProto.newBuilder().setRefusal(LinkAllowance.OVERLOADED).build());
         }
     }
 
@@ -70,15 +62,10 @@ final class RequestLog {
             return;
         }
         LinkPublication ofLink = new LinkPublication(publication, link, refusals);
-        if (isAdmitted(link, ofLink.pendingBytes())) {
+        if (LinkAllowance.admit(link, ofLink.pendingBytes(), log)) {
             log.publish(ofLink);
         } else {
-            ofLink.onRefused(OVERLOADED);
+            ofLink.onRefused(LinkAllowance.OVERLOADED);
         }
-    }
-
-    /** Counts the request in any case; its answer subtracts it again. */
-    private boolean isAdmitted(LinkSender link, int bytes) {
-        return link.addPendingBytes(bytes) - bytes < ALLOWANCE_BYTES || !log.isSaturated();
     }
 }

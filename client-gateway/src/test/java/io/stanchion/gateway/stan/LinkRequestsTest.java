@@ -9,6 +9,8 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.gateway.service.LinkAllowance;
 import io.stanchion.gateway.service.Publication;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Refusals;
@@ -141,7 +143,7 @@ class LinkRequestsTest {
 
     @Test
     void shouldBoundTheRefusalsThatWaitForAConfirmation() {
-        int fitting = (int) (FencedRefusals.BYTES_MAX / RequestLog.REQUEST_BYTES);
+        int fitting = (int) (FencedRefusals.BYTES_MAX / LinkAllowance.REQUEST_BYTES);
         for (int i = 0; i < fitting; i++) {
             refusePublish();
         }
@@ -161,7 +163,7 @@ class LinkRequestsTest {
     void shouldRefusePublishesBeyondTheAllowanceOnlyWhileTheLogIsSaturated() throws Exception {
         StubLink leaf = new StubLink(0, 1);
         PubMsg large = PUBLISH.toBuilder()
-                .setData(ByteString.copyFrom(new byte[RequestLog.ALLOWANCE_BYTES]))
+                .setData(ByteString.copyFrom(new byte[LinkAllowance.BYTES_MAX]))
                 .build();
         stan.ask(PUB, large, leaf);
         stan.ask(PUB, large, leaf);

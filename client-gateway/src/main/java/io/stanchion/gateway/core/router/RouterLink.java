@@ -15,6 +15,7 @@ import io.stanchion.gateway.core.forwarding.ReplyPrefix;
 import io.stanchion.gateway.core.forwarding.ServiceMode;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -214,7 +215,7 @@ public final class RouterLink implements AutoCloseable {
 
         @Override
         public boolean accepts(Message message) {
-            return !isClosed && !wouldActAsRequest(message) && peer.accepts(message);
+            return !isClosed && !wouldActAsRequest(message) && !isForAnotherUser(message) && peer.accepts(message);
         }
 
         /**
@@ -223,6 +224,12 @@ public final class RouterLink implements AutoCloseable {
          */
         private boolean wouldActAsRequest(Message message) {
             return message.recipient() != null && router.streaming().isRequest(ReplyPrefix.strip(message.subject()));
+        }
+
+        /** Other servers know no recipients, so they would pass the message to any subscriber. */
+        private boolean isForAnotherUser(Message message) {
+            Recipient recipient = message.recipient();
+            return recipient != null && !recipient.isOfStreaming() && !recipient.includes(login);
         }
 
         @Override

@@ -43,8 +43,8 @@ public final class ConsumerRules {
         completeRedelivery(config);
         config.setMaxAckPending(Math.max(-1, config.getMaxAckPending()))
                 .setMaxBytes(Math.max(0, config.getMaxBytes()))
-                .setIdleHeartbeatNanos(duration(config.getIdleHeartbeatNanos()))
-                .setInactiveThresholdNanos(duration(config.getInactiveThresholdNanos()));
+                .setIdleHeartbeatNanos(Names.duration(config.getIdleHeartbeatNanos()))
+                .setInactiveThresholdNanos(Names.duration(config.getInactiveThresholdNanos()));
         if (config.getDeliverSubject().isEmpty()) {
             completePull(config, settings.getMaxRequestBatch());
         } else {
@@ -58,10 +58,6 @@ public final class ConsumerRules {
                 JetStreamError.INVALID_SAMPLING,
                 "expected a percentage");
         return config.build();
-    }
-
-    private static long duration(long nanos) {
-        return Math.max(0, Math.min(nanos, Names.DURATION_NANOS_MAX));
     }
 
     private static void checkName(String name) throws ApiException {
@@ -91,9 +87,9 @@ public final class ConsumerRules {
                 "consumer has too many backoff values, maximum allowed is " + BACKOFFS_MAX);
         for (int i = 0; i < backoffs; i++) {
             refuseIf(config.getBackoffNanos(i) < 0, JetStreamError.NEGATIVE_BACKOFF);
-            config.setBackoffNanos(i, duration(config.getBackoffNanos(i)));
+            config.setBackoffNanos(i, Names.duration(config.getBackoffNanos(i)));
         }
-        long ackWait = backoffs > 0 ? config.getBackoffNanos(0) : duration(config.getAckWaitNanos());
+        long ackWait = backoffs > 0 ? config.getBackoffNanos(0) : Names.duration(config.getAckWaitNanos());
         config.setAckWaitNanos(ackWait == 0 && config.getAckPolicy() != AckPolicy.ACK_NONE ? ACK_WAIT_NANOS : ackWait);
     }
 

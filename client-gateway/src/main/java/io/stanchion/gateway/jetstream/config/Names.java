@@ -2,19 +2,22 @@ package io.stanchion.gateway.jetstream.config;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.MetadataEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The syntax of the names and subjects in JetStream requests. They come from JSON, where a client can put anything. */
+/** The syntax and the limits of the names, subjects and durations in JetStream requests. They come from JSON, where a client can put anything. */
 public final class Names {
     static final int NAME_BYTES_MAX = 255;
     static final int DESCRIPTION_BYTES_MAX = 4096;
     static final int METADATA_BYTES_MAX = 128 << 10;
 
     /** About 146 years. A time plus a duration must fit into 64 bits. */
-    public static final long DURATION_NANOS_MAX = 1L << 62;
+    private static final long DURATION_NANOS_MAX = 1L << 62;
 
     private static final int SUBJECT_BYTES_MAX = 4096;
 
@@ -44,6 +47,18 @@ public final class Names {
                 && subject.isPattern()
                 && subject.tokenCount() <= Subject.PATTERN_TOKENS_MAX
                 && text.chars().noneMatch(c -> c <= ' ');
+    }
+
+    /** The pattern in a field of a request; empty if the field is absent. */
+    public static String filterOf(FlatJson request, String field) throws ApiException {
+        String filter = request.text(field);
+        ApiException.refuseIf(!filter.isEmpty() && !isPattern(filter), JetStreamError.BAD_REQUEST);
+        return filter;
+    }
+
+    /** The nearest duration that is neither negative nor too long. */
+    public static long duration(long nanos) {
+        return Math.max(0, Math.min(nanos, DURATION_NANOS_MAX));
     }
 
     static boolean areTooMany(List<String> patterns) {

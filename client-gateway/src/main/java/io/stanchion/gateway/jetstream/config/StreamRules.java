@@ -116,8 +116,7 @@ public final class StreamRules {
                 .setMaxMsgSize((int) limit(config.getMaxMsgSize()));
         ConsumerLimits consumers = config.getConsumerLimits();
         config.setConsumerLimits(ConsumerLimits.newBuilder()
-                .setInactiveThresholdNanos(
-                        Math.min(Names.DURATION_NANOS_MAX, Math.max(0, consumers.getInactiveThresholdNanos())))
+                .setInactiveThresholdNanos(Names.duration(consumers.getInactiveThresholdNanos()))
                 .setMaxAckPending(Math.max(0, consumers.getMaxAckPending())));
     }
 
@@ -141,8 +140,7 @@ public final class StreamRules {
                 "duplicates window can not be larger then server limit of "
                         + GoDuration.print(Duration.ofNanos(windowMax)));
         invalidIf(window > 0 && window < DURATION_NANOS_MIN, "duplicates window needs to be >= 100ms");
-        config.setMaxAgeNanos(Math.min(maxAge, Names.DURATION_NANOS_MAX))
-                .setDuplicateWindowNanos(Math.min(window, Names.DURATION_NANOS_MAX));
+        config.setMaxAgeNanos(Names.duration(maxAge)).setDuplicateWindowNanos(Names.duration(window));
     }
 
     /** @param limit 0 for none */

@@ -58,10 +58,9 @@ public final class SubjectAccess {
                 && !user.subscribe().deniesAnyOf(pattern, null);
     }
 
-    /** The recipient of the messages that JetStream sends to a subject that this client has named. */
-    public static Recipient recipient(Sender sender, Subject subject) {
-        Login login = sender.login();
+    /** The recipient of the messages that JetStream sends to a subject that this user has named. */
+    public static Recipient recipient(Login login, Permissions user, Subject subject) {
         return Recipient.ofJetStream(
-                login, login.isRestricted() && !permissionsOf(sender).publish().permits(subject));
+                login, login.isRestricted() && !user.publish().permits(subject));
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The Raft group, in the information about a stream or a consumer. */
 public record ClusterJson(String name, String leader, List<Replica> replicas) {
-    record Replica(
+    public record Replica(
             @JsonInclude String name,
             @JsonInclude boolean current,
             boolean offline,
@@ -25,7 +25,7 @@ public record ClusterJson(String name, String leader, List<Replica> replicas) {
         }
     }
 
-    static ClusterJson of(ClusterInfo cluster) {
+    public static ClusterJson of(ClusterInfo cluster) {
         return new ClusterJson(
                 cluster.getName(),
                 cluster.getLeader(),

@@ -19,6 +19,8 @@ public final class FlatJson {
     /** Requests that are read on an event loop have a few numbers, or a subject. */
     public static final int BYTES_MAX = 8 << 10;
 
+    public static final FlatJson NONE = new FlatJson(Map.of());
+
     static final String TRUNCATED = "unexpected EOF";
 
     private static final JsonFactory FACTORY = JsonFactory.builder()

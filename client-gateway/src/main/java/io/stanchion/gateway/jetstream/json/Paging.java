@@ -1,5 +1,7 @@
 package io.stanchion.gateway.jetstream.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 /** The place of a page in a list. A client asks for the next page with the sum of offset and limit. */
 @JsonInclude
 public record Paging(long total, int offset, int limit) {

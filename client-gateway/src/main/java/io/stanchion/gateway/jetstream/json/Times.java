@@ -24,7 +24,7 @@ public final class Times {
     }
 
     /** A time before 1970 or after 2262 counts as the nearest one that a message can have. */
-    static long parse(String field, String text) throws ApiException {
+    public static long parse(String field, String text) throws ApiException {
         try {
             Instant time = OffsetDateTime.parse(text).toInstant();
             if (time.isBefore(Instant.EPOCH)) {

@@ -1,5 +1,28 @@
 package io.stanchion.gateway.jetstream.publish;
 
+import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.reply.ReplyAddress;
+import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.gateway.service.Caller;
+import io.stanchion.gateway.service.LinkAllowance;
+import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.Varints;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.StreamCommand;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A message that waits for its PubAck. Tens of thousands may wait, so its bytes are released as soon as the record is written. Owned by the log,
  * one thread at a time.
@@ -27,7 +50,11 @@ final class PendingMessage implements StreamPublication, Runnable {
     private @Nullable ByteBuf largeData;
 
     /** Must be called during the delivery of the message, on the same thread. */
-    PendingMessage(StreamCapture stream, Message message, @Nullable ReplyAddress ackTo, PublishConditions.@Nullable Builder conditions) {
+    PendingMessage(
+            StreamCapture stream,
+            Message message,
+            @Nullable ReplyAddress ackTo,
+            PublishConditions.@Nullable Builder conditions) {
         Sender sender = Objects.requireNonNull(message.sender());
         ByteBuf content = message.content();
         int dataBytes = content.readableBytes() - message.headerBytes();
@@ -40,8 +67,14 @@ final class PendingMessage implements StreamPublication, Runnable {
         this.order = sender.publishOrder();
         this.link = Caller.linkOf(message);
         this.linkEpoch = link == null ? 0 : link.epoch();
-        this.command = isLarge ? stream.command().toBuilder().setUser(sender.user()).setSource(sender.source()).build() : stream.command();
-        this.largeData = isLarge ? content.retainedSlice(content.readerIndex() + message.headerBytes(), dataBytes) : null;
+        this.command = isLarge
+                ? stream.command().toBuilder()
+                        .setUser(sender.user())
+                        .setSource(sender.source())
+                        .build()
+                : stream.command();
+        this.largeData =
+                isLarge ? content.retainedSlice(content.readerIndex() + message.headerBytes(), dataBytes) : null;
         this.record = recordOf(message, isLarge ? 0 : dataBytes);
         this.recordBytes = record.length;
         this.overheadBytes = stream.fullName().length()
@@ -179,7 +212,9 @@ final class PendingMessage implements StreamPublication, Runnable {
         if (link == null) {
             sendError(error);
         } else if (ackTo != null) {
-            stream.context().refusals().send(link, linkEpoch, reason, overheadBytes + LinkAllowance.REQUEST_BYTES, () -> sendError(error));
+            stream.context()
+                    .refusals()
+                    .send(link, linkEpoch, reason, overheadBytes + LinkAllowance.REQUEST_BYTES, () -> sendError(error));
         }
         end();
     }

@@ -1,5 +1,11 @@
 package io.stanchion.gateway.jetstream.publish;
 
+import io.stanchion.gateway.jetstream.json.ErrorJson;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import io.stanchion.proto.jetstream.ApiError;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
 /** Encodes the PubAcks of one stream. Immutable. */
 final class PubAcks {
     private final String stream;

@@ -1,5 +1,10 @@
 package io.stanchion.gateway.jetstream.publish;
 
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.gateway.service.StreamLog;
+
 /**
  * What the streams of one account need to store messages.
  *

@@ -1,5 +1,15 @@
 package io.stanchion.gateway.jetstream.publish;
 
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.jetstream.config.Names;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.reply.Headers;
+import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.stream.PublishConditions;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
 /** Reads what the headers of a published message ask of its stream. */
 final class PublishHeaders {
     private PublishHeaders() {}
@@ -24,14 +34,16 @@ final class PublishHeaders {
     }
 
     /** Returns false if the header is no condition. */
-    private static boolean read(Headers header, String stream, PublishConditions.Builder conditions) throws ApiException {
+    private static boolean read(Headers header, String stream, PublishConditions.Builder conditions)
+            throws ApiException {
         switch (header.name()) {
             case "Msg-Id" -> conditions.setMessageId(header.value());
             case "Expected-Stream" -> {
                 return conditions.setWrongStream(!header.text().equals(stream)).getWrongStream();
             }
             case "Expected-Last-Sequence" -> conditions.setExpectedLastSequence(Headers.parseNumber(header.text()));
-            case "Expected-Last-Subject-Sequence" -> conditions.setExpectedLastSubjectSequence(Headers.parseNumber(header.text()));
+            case "Expected-Last-Subject-Sequence" ->
+                conditions.setExpectedLastSubjectSequence(Headers.parseNumber(header.text()));
             case "Expected-Last-Subject-Sequence-Subject" -> {
                 ApiException.refuseIf(!Names.isPattern(header.text()), JetStreamError.BAD_REQUEST);
                 conditions.setExpectedSubject(header.text());

@@ -1,5 +1,14 @@
 package io.stanchion.gateway.jetstream.publish;
 
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Sender;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Names the connections that publish to streams, because the log keeps the order of each publisher and serves the publishers in turn.
  * Connections with the same hash count as one publisher. Thread-safe.
@@ -74,7 +83,8 @@ public final class Publishers {
 
     /** The sender itself is no key, because an import creates one for each message. */
     private static int indexOf(Sender sender) {
-        return (int) ((sender.source() + sender.publishOrder().connectedNanos()) * HASH_FACTOR >>> (Long.SIZE - HASH_BITS));
+        return (int)
+                ((sender.source() + sender.publishOrder().connectedNanos()) * HASH_FACTOR >>> (Long.SIZE - HASH_BITS));
     }
 
     /**

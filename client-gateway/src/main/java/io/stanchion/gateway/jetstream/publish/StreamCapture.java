@@ -1,27 +1,52 @@
 package io.stanchion.gateway.jetstream.publish;
 
+import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.jetstream.config.SubjectAccess;
+import io.stanchion.gateway.jetstream.json.ApiException;
+import io.stanchion.gateway.jetstream.reply.ReplyAddress;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.StreamCommand;
+import java.util.List;
+
 /**
  * Takes the messages on the subjects of one stream to the log; there may be a hundred thousand a second. Runs on the thread of the publisher.
  * Thread-safe.
  */
 public final class StreamCapture implements Subscriber {
-    /** The message that this thread has passed to a stream last. */
-    private static final FastThreadLocal<Message[]> LATEST = new FastThreadLocal<>();
+    /** The message that this thread has last passed to a stream with changed subjects. */
+    private static final FastThreadLocal<Message> LATEST = new FastThreadLocal<>();
 
     private final PublishContext context;
     private final StreamCommand command;
     private final String fullName;
     private final PubAcks acks;
     private volatile boolean noAck;
+    private volatile boolean hasChangedSubjects;
+    private List<String> subjects = List.of();
 
     public StreamCapture(PublishContext context, String name) {
         this.context = context;
-        this.command = StreamCommand.newBuilder().setAccount(context.account()).setName(name).build();
+        this.command = StreamCommand.newBuilder()
+                .setAccount(context.account())
+                .setName(name)
+                .build();
         this.fullName = context.account() + "/" + name;
         this.acks = new PubAcks(name, context.domain());
     }
 
+    /** To be called by one thread at a time, before the subscriptions change. */
     public void configure(StreamConfig config) {
+        if (!subjects.isEmpty() && !subjects.equals(config.getSubjectsList())) {
+            hasChangedSubjects = true;
+        }
+        subjects = config.getSubjectsList();
         noAck = config.getNoAck();
     }
 
@@ -47,13 +72,18 @@ public final class StreamCapture implements Subscriber {
         if (SubjectAccess.isInternal(subject) || context.router().streaming().isRequest(subject)) {
             return false;
         }
+        if (hasChangedSubjects && isRepeated(message)) {
+            return true;
+        }
         ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
-            PublishConditions.Builder conditions = message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
+            PublishConditions.Builder conditions =
+                    message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
             int dataBytes = message.content().readableBytes() - message.headerBytes();
             ApiException.refuseIf(
                     dataBytes > LargeRecord.INLINE_BYTES_MAX
-                            && (dataBytes > LargeRecord.DATA_BYTES_MAX || !LargeMessageMemory.problem(dataBytes).isEmpty()),
+                            && (dataBytes > LargeRecord.DATA_BYTES_MAX
+                                    || !LargeMessageMemory.problem(dataBytes).isEmpty()),
                     JetStreamError.MESSAGE_TOO_LARGE);
             new PendingMessage(this, message, ackTo, conditions).submit();
         } catch (ApiException e) {
@@ -62,5 +92,13 @@ public final class StreamCapture implements Subscriber {
             }
         }
         return true;
+    }
+
+    /** During an update, a message can match both an old subject and a new one. The router then delivers the same object twice. */
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isRepeated(Message message) {
+        boolean isRepeated = LATEST.getIfExists() == message;
+        LATEST.set(message);
+        return isRepeated;
     }
 }

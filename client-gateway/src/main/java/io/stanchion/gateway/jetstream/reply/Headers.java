@@ -1,5 +1,13 @@
 package io.stanchion.gateway.jetstream.reply;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.jetstream.json.FlatJson;
+import java.nio.charset.StandardCharsets;
+
 /** Steps through the headers of a message whose names begin with {@code Nats-}. As in nats-server, names are case-sensitive. Not thread-safe. */
 public final class Headers {
     /** The level of the JetStream API: that of nats-server 2.10. */
@@ -19,7 +27,8 @@ public final class Headers {
     /** Reads at most {@link #BYTES_MAX} bytes. */
     public Headers(Message message) {
         ByteBuf content = message.content();
-        block = content.toString(content.readerIndex(), Math.min(message.headerBytes(), BYTES_MAX), StandardCharsets.ISO_8859_1);
+        block = content.toString(
+                content.readerIndex(), Math.min(message.headerBytes(), BYTES_MAX), StandardCharsets.ISO_8859_1);
     }
 
     /** Whether the request asks for an API level that this server does not have. */

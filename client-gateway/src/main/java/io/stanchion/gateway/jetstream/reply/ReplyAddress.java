@@ -1,5 +1,13 @@
 package io.stanchion.gateway.jetstream.reply;
 
+import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.config.SubjectAccess;
+import io.stanchion.proto.Recipient;
+import org.jspecify.annotations.Nullable;
+
 /** The reply subject of a request, and the user who has named it. */
 public record ReplyAddress(Subject subject, Recipient recipient) {
     /** Returns null if the client wants no reply. */
@@ -8,7 +16,8 @@ public record ReplyAddress(Subject subject, Recipient recipient) {
         Sender sender = request.sender();
         return reply == null || sender == null
                 ? null
-                : new ReplyAddress(reply, SubjectAccess.recipient(sender.login(), SubjectAccess.permissionsOf(sender), reply));
+                : new ReplyAddress(
+                        reply, SubjectAccess.recipient(sender.login(), SubjectAccess.permissionsOf(sender), reply));
     }
 
     /** The message has no sender, so no service and no stream takes it for a request. */

@@ -1,5 +1,17 @@
 package io.stanchion.gateway.jetstream.reply;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.NoResponders;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.Replies;
+import java.nio.charset.StandardCharsets;
+
 /** Sends responses and status messages. Thread-safe. */
 public final class Responses {
     public static final String API_LEVEL_REQUIRED = "412 Required Api Level";
@@ -36,7 +48,8 @@ public final class Responses {
         }
         ChunkedBuffer chunks = new ChunkedBuffer(charge::release);
         for (int start = 0; start < content.size(); start += ChunkedBuffer.CHUNK_BYTES) {
-            chunks.append(content.substring(start, Math.min(content.size(), start + ChunkedBuffer.CHUNK_BYTES)).toByteArray());
+            chunks.append(content.substring(start, Math.min(content.size(), start + ChunkedBuffer.CHUNK_BYTES))
+                    .toByteArray());
         }
         try {
             router.publish(to.message(headerBytes, chunks));

@@ -2,11 +2,14 @@ package io.stanchion.node.raft;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import io.stanchion.gateway.service.LoggedMessage;
+import io.stanchion.proto.Varints;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 
 /** A part of a batch that becomes one command, and receives the reply to it. */
 interface BatchPart {
@@ -25,6 +28,18 @@ interface BatchPart {
             throw new UncheckedIOException(e); // the array was too small
         }
         return offset + out.getTotalBytesWritten();
+    }
+
+    /** Writes the records of a run, each behind its length, and returns the index after them. */
+    static int writeRecords(List<? extends LoggedMessage> messages, byte[] target, int offset) {
+        int position = offset;
+        for (LoggedMessage message : messages) {
+            int bytes = message.recordBytes();
+            position = Varints.write(bytes, target, position);
+            message.writeRecord(target, position);
+            position += bytes;
+        }
+        return position;
     }
 
     void onReply(ReplyProto reply);

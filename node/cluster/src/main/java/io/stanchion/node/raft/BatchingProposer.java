@@ -1,8 +1,10 @@
 package io.stanchion.node.raft;
 
 import io.stanchion.gateway.core.EventLoopIteration;
+import io.stanchion.gateway.service.LoggedMessage;
 import io.stanchion.gateway.service.Publication;
-import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
 import io.stanchion.node.storage.IncarnationCounter;
 import io.stanchion.proto.Refusals;
@@ -43,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * a publish sends it, and the thread that receives the answer completes the batch. With one publisher this saves two of the context
  * switches that each publish takes.
  */
-public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
+public final class BatchingProposer implements StreamLog, AutoCloseable {
     /** The text with which nats-streaming-server refuses a publish without a leader. */
     static final Refusal NO_LEADER = Refusals.of(Refusal.Code.NO_LEADER);
 
@@ -139,6 +141,15 @@ public final class BatchingProposer implements ReplicatedLog, AutoCloseable {
 
     @Override
     public void publish(Publication publication) {
+        enqueueMessage(publication);
+    }
+
+    @Override
+    public void publish(StreamPublication publication) {
+        enqueueMessage(publication);
+    }
+
+    private void enqueueMessage(LoggedMessage publication) {
         Refusal.Code refusal = publishRefusal();
         if (refusal != Refusal.Code.NONE) {
             publication.onRefused(Refusals.of(refusal));

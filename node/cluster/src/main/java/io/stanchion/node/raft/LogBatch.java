@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.Varints;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A batch of commands. It is filled first, then sealed under a number, and kept until the machine has answered. Owned by the thread that
  * works for {@link BatchingProposer}.
  *
- * <p>Publishes to one channel are merged into one run. Any other command ends the merging, because order matters then: a message published
+ * <p>Publishes to one channel or stream are merged into one run. Any other command ends the merging, because order matters then: a message published
  * before a close must be stored before it. So does a publisher that has reconnected: the log refuses a message of its old connection after one of
  * the new connection, in any channel.
  */
@@ -32,6 +33,7 @@ final class LogBatch {
 
     private final List<BatchPart> parts = new ArrayList<>();
     private final Map<String, PublishRun> openRuns = new LinkedHashMap<>();
+    private final Map<String, StreamRun> openStreamRuns = new HashMap<>();
 
     /** When the connection of each publisher was accepted. */
     private final Map<String, Long> connections = new HashMap<>();
@@ -53,11 +55,15 @@ final class LogBatch {
         bytes += item.bytes();
         parkedBytes += item.parkedBytes();
         if (item instanceof ProposalItem.Publish publish) {
-            add(publish.publication(), publish.upload());
+            if (publish.publication() instanceof StreamPublication ofStream) {
+                add(ofStream, publish.upload());
+            } else {
+                add((Publication) publish.publication(), publish.upload());
+            }
         } else if (item instanceof ProposalItem.Chunk chunk) {
             parts.add(new BatchPart.OfChunk(chunk));
         } else if (item instanceof ProposalItem.Command command) {
-            openRuns.clear();
+            endRuns();
             parts.add(new BatchPart.Whole(command));
         }
     }
@@ -71,6 +77,26 @@ final class LogBatch {
         } else {
             parts.add(new PublishRun(publication, upload));
         }
+    }
+
+    private void add(StreamPublication publication, @Nullable Upload upload) {
+        connections.putIfAbsent(publication.publisher(), 0L);
+        StreamRun open = openStreamRuns.get(publication.channel());
+        if (upload == null && open != null && open.tryAdd(publication)) {
+            return;
+        }
+        StreamRun run = new StreamRun(publication, upload);
+        parts.add(run);
+        if (upload == null) {
+            openStreamRuns.put(publication.channel(), run);
+        } else {
+            openStreamRuns.remove(publication.channel());
+        }
+    }
+
+    private void endRuns() {
+        openRuns.clear();
+        openStreamRuns.clear();
     }
 
     /** Whether the previous message of this publisher in the batch came through another connection. */
@@ -148,7 +174,7 @@ final class LogBatch {
         sealedNanos = nanos;
         isLate = late;
         sealed = written(empty(gateway, incarnation).setLate(late).build());
-        openRuns.clear();
+        endRuns();
     }
 
     /**

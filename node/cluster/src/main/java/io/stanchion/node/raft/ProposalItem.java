@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.LoggedMessage;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -55,7 +55,7 @@ sealed interface ProposalItem {
     /** The work was refused and will never be done. */
     void refuse(Refusal reason);
 
-    private static Refusal.Code refusalOf(Publication publication, Admission admission) {
+    private static Refusal.Code refusalOf(LoggedMessage publication, Admission admission) {
         ByteBuf data = publication.largeData();
         return admission.refusalOf(
                 publication.channel(), publication.recordBytes() + (data == null ? 0 : data.readableBytes()));
@@ -63,22 +63,22 @@ sealed interface ProposalItem {
 
     /** @param upload null unless the data of the message precedes it in {@link Chunk}s */
     record Publish(
-            Publication publication,
+            LoggedMessage publication,
             int bytes,
             long queuedNanos,
             @Nullable Upload upload) implements ProposalItem {
         /** Names and answer of usual length. */
         private static final int OVERHEAD_BYTES = 64;
 
-        Publish(Publication publication, long queuedNanos) {
+        Publish(LoggedMessage publication, long queuedNanos) {
             this(
                     publication,
-                    publication.recordBytes() + Math.max(OVERHEAD_BYTES, besides(publication)),
+                    publication.recordBytes() + Math.max(OVERHEAD_BYTES, publication.overheadBytes()),
                     queuedNanos,
                     uploadOf(publication));
         }
 
-        private static @Nullable Upload uploadOf(Publication publication) {
+        private static @Nullable Upload uploadOf(LoggedMessage publication) {
             ByteBuf data = publication.largeData();
             return data == null ? null : Upload.of(data.readableBytes());
         }
@@ -98,13 +98,6 @@ sealed interface ProposalItem {
             return publication.publisher();
         }
 
-        private static int besides(Publication publication) {
-            return publication.answerBytes()
-                    + publication.connId().size()
-                    + publication.clientId().length()
-                    + publication.channel().length();
-        }
-
         @Override
         public Refusal.Code refusalBy(Admission admission) {
             return refusalOf(publication, admission);
@@ -117,7 +110,7 @@ sealed interface ProposalItem {
     }
 
     /** A part of the data of a large message. If a chunk is refused, the log refuses the message, so a chunk needs no answer. */
-    record Chunk(Publication publication, Upload upload, int offset, long queuedNanos) implements ProposalItem {
+    record Chunk(LoggedMessage publication, Upload upload, int offset, long queuedNanos) implements ProposalItem {
         private static final int OVERHEAD_BYTES = 64;
 
         @Override
@@ -170,7 +163,9 @@ sealed interface ProposalItem {
         @Override
         public boolean isClientRequest() {
             return switch (proto.getCommandCase()) {
-                case OPEN_SESSION, PING_SESSION, CLOSE_SESSION, SUBSCRIBE, CLOSE_SUBSCRIPTION -> true;
+                case OPEN_SESSION, PING_SESSION, CLOSE_SESSION, SUBSCRIBE, CLOSE_SUBSCRIPTION, STREAM, PUT_CONSUMER ->
+                    true;
+                case DELETE_CONSUMER -> proto.getDeleteConsumer().getTerm() == 0;
                 default -> false;
             };
         }

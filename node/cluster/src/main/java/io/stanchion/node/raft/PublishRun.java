@@ -67,12 +67,7 @@ final class PublishRun implements BatchPart {
         position = BatchPart.write(head, target, position);
         target[position] = RECORDS_TAG;
         position = Varints.write(recordsBytes, target, position + 1);
-        for (Publication publication : publications) {
-            int bytes = publication.recordBytes();
-            position = Varints.write(bytes, target, position);
-            publication.writeRecord(target, position);
-            position += bytes;
-        }
+        position = BatchPart.writeRecords(publications, target, position);
         return others.hasUpload() ? BatchPart.write(others, target, position) : position;
     }
 

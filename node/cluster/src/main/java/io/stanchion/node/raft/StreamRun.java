@@ -1,5 +1,21 @@
 package io.stanchion.node.raft;
 
+import com.google.protobuf.WireFormat;
+import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.Upload;
+import io.stanchion.proto.Varints;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.proto.stream.UnstoredRecords;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /** Messages of one JetStream stream that are stored by one command, in order of arrival. Owned by the thread that works for {@link BatchingProposer}. */
 final class StreamRun implements BatchPart {
     /** The state machine works on a run in one step. */
@@ -71,7 +87,8 @@ final class StreamRun implements BatchPart {
     }
 
     private static int writeHead(int field, int length, byte[] target, int offset) {
-        return Varints.write(length, target, Varints.write(field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED, target, offset));
+        return Varints.write(
+                length, target, Varints.write(field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED, target, offset));
     }
 
     @Override
