@@ -83,8 +83,8 @@ public final class Publishers {
 
     /** The sender itself is no key, because an import creates one for each message. */
     private static int indexOf(Sender sender) {
-        return (int)
-                ((sender.source() + sender.publishOrder().connectedNanos()) * HASH_FACTOR >>> (Long.SIZE - HASH_BITS));
+        long hash = (sender.source() + sender.publishOrder().connectedNanos()) * HASH_FACTOR;
+        return (int) (hash >>> (Long.SIZE - HASH_BITS));
     }
 
     /**
