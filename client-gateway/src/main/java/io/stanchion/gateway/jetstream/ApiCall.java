@@ -81,13 +81,13 @@ final class ApiCall {
     void start(Message request, Step<ApiCall> handler) {
         context.counters().onRequest();
         int bytes = request.content().readableBytes();
-        long subjectBytes = request.subject().length()
+        int subjectBytes = request.subject().length()
                 + (replyTo == null ? 0 : replyTo.subject().length());
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX) {
             fail(JetStreamError.MESSAGE_TOO_LARGE.toProto());
         } else if (Headers.requireLaterApi(request)) {
             fail(JetStreamError.API_LEVEL_REQUIRED.toProto());
-        } else if (!charge.tryResize(OVERHEAD_BYTES + BODY_COPIES * (subjectBytes + bytes))) {
+        } else if (!charge.tryResize(OVERHEAD_BYTES + (long) BODY_COPIES * (subjectBytes + bytes))) {
             fail(JetStreamError.UNAVAILABLE.toProto());
         } else {
             body = Headers.bodyOf(request);
