@@ -66,7 +66,7 @@ final class ApiSubjects {
         return request.subject().toString().substring(prefix.length());
     }
 
-    /** As in nats-server, the permissions for the subject without the domain apply. */
+    /** The domain must not be a way around a denial of the plain subject. */
     private boolean onAliasRequest(Message request, String path) {
         return !path.startsWith(BUCKETS) && isPermitted(request, Subject.of(PREFIX + path)) && onRequest(request, path);
     }
@@ -84,7 +84,7 @@ final class ApiSubjects {
     private static boolean isPermitted(Message request, Subject subject) {
         Sender sender = Objects.requireNonNull(request.sender());
         return !sender.login().isRestricted()
-                || SubjectAccess.permissionsOf(sender).publish().permits(subject);
+                || !SubjectAccess.permissionsOf(sender).publish().denies(subject, null);
     }
 
     /** As in nats-server, an unknown subject gets no answer: clients would take a 503 status for "JetStream is not enabled". */

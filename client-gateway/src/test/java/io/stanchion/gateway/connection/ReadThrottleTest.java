@@ -117,6 +117,18 @@ class ReadThrottleTest {
     }
 
     @Test
+    void shouldPauseAHeavyPublisherOfAStream() {
+        accounts.global().router().subscribe(Subject.of("service.of.stream"), null, Scope.STREAM, message -> served.add("stored"));
+        EmbeddedChannel ann = connect("ann");
+
+        write(ann, request("of.stream", 1) + request("of.stream", LARGE_BYTES));
+        assertThat(served).hasSize(1);
+
+        endSaturation();
+        assertThat(served).hasSize(2);
+    }
+
+    @Test
     void shouldNotBeDrainedWhileTheFirstPublishOfAConnectionWaits() {
         EmbeddedChannel ann = connect("ann");
         write(ann, request("subscribe", 1) + request("publish", LARGE_BYTES));

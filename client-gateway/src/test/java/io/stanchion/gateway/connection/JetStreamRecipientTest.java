@@ -1,0 +1,61 @@
+package io.stanchion.gateway.connection;
+
+import io.stanchion.gateway.core.account.Accounts;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.List;
+import io.stanchion.proto.Login;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.proto.Recipient;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Term;
+import org.junit.jupiter.api.Test;
+import io.netty.buffer.Unpooled;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.User;
+
+/** What a connection of the unrestricted user root accepts from JetStream. */
+class JetStreamRecipientTest {
+    private static final Login ROOT = new Login("root", false);
+    private static final Login ANN = new Login("ann", true);
+
+    private final Accounts accounts = new Accounts();
+    private final EmbeddedClient client = new EmbeddedClient(
+            accounts, new Authenticator(List.of(User.withPassword("root", Password.of("pw"))), "", Authenticator.TIMEOUT_MILLIS));
+
+    @BeforeEach
+    void subscribe() {
+        client.write("CONNECT {\"verbose\":false,\"user\":\"root\",\"pass\":\"pw\"}\r\nSUB orders 1\r\n");
+        client.read();
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    private boolean receives(Recipient recipient) {
+        accounts.global().router().publish(new Message(Subject.of("orders"), null, 0, Unpooled.EMPTY_BUFFER, Term.of(1), null, recipient));
+        return !client.read().isEmpty();
+    }
+
+    @Test
+    void shouldDropWhatAUserHasJetStreamSendToASubjectThatIsForbiddenToIt() {
+        assertThat(receives(Recipient.ofJetStream(ANN, true))).isFalse();
+        assertThat(receives(Recipient.ofJetStream(ANN, false))).isTrue();
+    }
+
+    @Test
+    void shouldKeepJetStreamOutOfAStreamingInbox() {
+        assertThat(receives(Recipient.ofJetStream(ROOT, false))).isTrue();
+        assertThat(receives(Recipient.ofJetStream(ROOT, false))).isTrue();
+
+        assertThat(receives(new Recipient(ROOT))).isTrue();
+
+        assertThat(receives(Recipient.ofJetStream(ROOT, false))).isFalse();
+    }
+}

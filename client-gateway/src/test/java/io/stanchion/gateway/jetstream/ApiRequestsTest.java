@@ -1,0 +1,191 @@
+package io.stanchion.gateway.jetstream;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.stanchion.gateway.core.Interest;
+import io.stanchion.proto.jetstream.LeaderReply;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.proto.stream.PurgeProgress;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.Recipient;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.gateway.core.StubSender;
+import io.stanchion.gateway.core.SubjectRules;
+import org.junit.jupiter.api.Test;
+
+import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
+import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ApiRequestsTest {
+    private final JetStreamFixture js = new JetStreamFixture();
+
+    @Test
+    void shouldAnswerACreateOnlyWhenTheNodesListenOnTheSubjects() {
+        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','subjects':null,'metadata':{'b':'','a':'1','_nats.ver':'2'}}");
+        js.applied(StreamReply.newBuilder().setCreatedNanos(1_500_000_000));
+        assertThat(js.answers).isEmpty();
+
+        js.replied(LeaderReply.newBuilder());
+
+        assertThat(js.answer().replaceFirst("'ts':'[^']*'", "'ts':''"))
+                .isEqualTo("{'type':'io.nats.jetstream.api.v1.stream_create_response','config':{'name':'S','subjects':['S'],"
+                        + "'retention':'limits','max_consumers':-1,'max_msgs':-1,'max_bytes':-1,'max_age':0,'max_msgs_per_subject':-1,"
+                        + "'max_msg_size':-1,'discard':'old','storage':'file','num_replicas':1,'duplicate_window':120000000000,"
+                        + "'compression':'none','allow_direct':false,'mirror_direct':false,'sealed':false,'deny_delete':false,"
+                        + "'deny_purge':false,'allow_rollup_hdrs':false,'consumer_limits':{},'metadata':{'a':'1','b':''}},"
+                        + "'created':'1970-01-01T00:00:01.500Z','state':{'messages':0,'bytes':0,'first_seq':0,"
+                        + "'first_ts':'0001-01-01T00:00:00Z','last_seq':0,'last_ts':'0001-01-01T00:00:00Z','consumer_count':0},"
+                        + "'domain':'hub','cluster':{'leader':'n1'},'ts':'','did_create':true}");
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldAcceptTheZeroValuesOfLaterVersions() {
+        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','pedantic':false,'allow_msg_ttl':true,'allow_atomic':false,'persist_mode':'default','new':[1]}");
+        js.ask("$JS.API.CONSUMER.CREATE.S", "{'stream_name':'S','config':{'pause_until':'0001-01-01T00:00:00Z','priority_policy':'none'}}");
+
+        assertThat(js.answers).isEmpty();
+        assertThat(js.commands).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            STREAM.CREATE.S     | {'name':'S','allow_atomic':true}                                  | allow_atomic is not supported
+            STREAM.UPDATE.S     | {'name':'S','subject_delete_marker_ttl':1}                        | subject_delete_marker_ttl is not supported
+            STREAM.CREATE.S     | {'name':'S','mirror':{'name':'O','external':{'api':'x'}}}         | another account or domain is not supported
+            STREAM.CREATE.S     | {'name':'S','subjects':['a',null]}                                | invalid JSON: wrong value of field subjects
+            STREAM.CREATE.S     | {'name':'S','storage':'unrecognized'}                             | invalid JSON: unknown storage
+            STREAM.CREATE.S     | {'name':'S','subjects':['a\\r\\nb']}                              | invalid subject
+            STREAM.CREATE.S     | {'name':'S','subjects':['_STAN.pub.>']}                           | is reserved
+            STREAM.CREATE.S     | {'name':'S','num_replicas':3}                                     | 10074
+            STREAM.CREATE.S     | null                                                              | invalid JSON
+            STREAM.MSG.GET.S    | {'seq':1,'batch':2}                                               | batch is not supported
+            STREAM.PURGE.S      | {'keep':-1}                                                       | invalid JSON
+            CONSUMER.PAUSE.S.C  | {}                                                                | CONSUMER.PAUSE is not supported
+            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'priority_groups':['a']}}            | priority_groups is not supported
+            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'pause_until':'2999-01-01T00:00:00Z'}} | pause_until is not supported
+            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'name':'a b'}}                       | consumer name can not contain
+            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'deliver_subject':'a 1\\r\\nMSG'}}   | 10112
+            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'deliver_subject':'_STAN.pub.c.x'}}  | 10112
+            """)
+    void shouldRefuseWithoutTheLog(String subject, String body, String error) {
+        js.ask("$JS.API." + subject, body);
+
+        assertThat(js.answer()).contains("'error'", error);
+        assertThat(js.commands).isEmpty();
+        assertThat(js.calls).isEmpty();
+        assertThat(js.service.errors()).isOne();
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldRefuseARequestForALaterApiLevel() {
+        js.send(ROOT, "$JS.API.INFO", INBOX, "Nats-Required-Api-Level: 1", "");
+
+        assertThat(js.answer()).contains("'code':412,'err_code':10185");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"own.>, true", "$KV.b.>, true", "$KV.other.>, false", "orders.>, false", "*.x, false"})
+    void shouldLetAUserStoreOnlyWhatItMayRead(String subject, boolean isAllowed) {
+        Sender ann = JetStreamFixture.user("ann", "$JS.API.> orders.> $KV.b.>", "_INBOX.> own.>");
+
+        js.send(ann, "$JS.API.STREAM.CREATE.S", INBOX, "", "{'name':'S','no_ack':true,'subjects':['" + subject + "']}");
+
+        assertThat(js.commands).hasSize(isAllowed ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"orders.x, false", "invoices.x, true"})
+    void shouldKeepDeliveriesWithTheirUserUnlessItMayPublishThere(String subject, boolean isExclusive) {
+        Sender ann = JetStreamFixture.user("ann", "$JS.API.> orders.>", ">");
+
+        js.send(ann, "$JS.API.CONSUMER.CREATE.S", INBOX, "", "{'stream_name':'S','config':{'deliver_subject':'" + subject + "'}}");
+
+        assertThat(Recipient.ofJetStream(js.commands.get(0).getPutConsumer().getRequester())).isEqualTo(Recipient.ofJetStream(ann.login(), isExclusive));
+    }
+
+    @Test
+    void shouldApplyTheDenialsOfASubjectToItsAliasInTheDomain() {
+        SubjectRules publish = new SubjectRules(null, List.of(SubjectRules.Entry.parse("$JS.API.STREAM.DELETE.S")));
+        Sender ann = new StubSender("ann", new Permissions(publish, SubjectRules.ALL, 0, 0), 2);
+
+        js.send(ann, "$JS.hub.API.STREAM.DELETE.S", INBOX, "", "");
+        js.send(ann, "$JS.hub.API.STREAM.DELETE.T", INBOX, "", "");
+
+        assertThat(js.commands).extracting(command -> command.getStream().getName()).containsExactly("T");
+    }
+
+    @Test
+    void shouldRepeatAnUnfinishedPurgeAndAddUpItsSteps() {
+        PurgeProgress progress = PurgeProgress.newBuilder().setFirst(8).build();
+        js.ask("$JS.API.STREAM.PURGE.S", "{'filter':'a.*'}");
+
+        js.applied(StreamReply.newBuilder().setPurged(7).setResume(progress));
+        js.applied(StreamReply.newBuilder().setPurged(2));
+
+        assertThat(js.commands.get(1).getStream().getPurge().getResume()).isEqualTo(progress);
+        assertThat(js.answer()).endsWith("'success':true,'purged':9}");
+    }
+
+    @Test
+    void shouldLowerTheLimitOfAPageThatEndsEarly() {
+        js.ask("$JS.API.STREAM.NAMES", "{'offset':3}");
+
+        js.replied(QueryReply.newBuilder().setTotal(9).addNames("d").addNames("e"));
+
+        assertThat(js.answer()).endsWith("'total':9,'offset':3,'limit':2,'streams':['d','e']}");
+    }
+
+    @Test
+    void shouldRefuseTheRequestsOfAUserWithTooManyOpenOnesAndServeOthers() {
+        while (js.answers.isEmpty() && js.calls.size() < JetStreamFixture.MEMORY_BYTES / 1024) {
+            js.ask("$JS.API.INFO", "");
+        }
+        int open = js.calls.size();
+
+        js.send(JetStreamFixture.user("ann", ">", ">"), "$JS.API.INFO", INBOX, "", "");
+
+        assertThat(js.answers).singleElement().asString().contains("10008");
+        assertThat(js.calls).hasSize(open + 1);
+    }
+
+    @Test
+    void shouldRefuseAResponseThatExceedsTheShareOfItsUser() {
+        js.ask("$JS.API.STREAM.MSG.GET.S", "{'seq':1}");
+
+        js.replied(QueryReply.newBuilder().setMessage(StoredMessage.newBuilder().setData(ByteString.copyFrom(new byte[JetStreamFixture.MEMORY_BYTES]))));
+
+        assertThat(js.answer()).contains("10023", "STANCHION_HEAP");
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldReleaseTheMemoryOfALargeDirectGetWhenItIsRead() {
+        js.ask("$JS.API.DIRECT.GET.S.a", "");
+
+        js.replied(QueryReply.newBuilder().setMessage(StoredMessage.newBuilder()
+                .setSubject(ByteString.copyFromUtf8("a"))
+                .setHeaders(ByteString.copyFromUtf8("NATS/1.0\r\nK: v\r\n\r\n"))
+                .setData(ByteString.copyFromUtf8("x".repeat(2 << 20)))));
+
+        assertThat(js.answer()).startsWith("NATS/1.0\r\nK: v\r\nNats-Stream: S\r\nNats-Subject: a\r\n").endsWith("Z\r\n\r\n" + "x".repeat(2 << 20));
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldTellAnAccountWithoutJetStreamSo() {
+        js.service.close();
+
+        try (Interest unused = JetStreamService.refuse(js.router)) {
+            js.ask("$JS.API.INFO", "");
+        }
+
+        assertThat(js.answer()).contains("account_info_response", "10039");
+    }
+}

@@ -1,0 +1,132 @@
+package io.stanchion.gateway.jetstream;
+
+import org.junit.jupiter.api.BeforeEach;
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.stanchion.gateway.core.EventLoopIteration;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.stanchion.proto.Recipient;
+import io.stanchion.gateway.core.Sender;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
+import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.EventExecutor;
+
+class ConsumerRequestsTest {
+    private static final String PULL = "$JS.API.CONSUMER.MSG.NEXT.S.C";
+
+    private final JetStreamFixture js = new JetStreamFixture();
+
+    @BeforeEach
+    void createStream() {
+        js.onStream("S", "s.*");
+    }
+
+    private void ack(String consumer, long sequence, String reply, String body) {
+        js.send(ROOT, "$JS.ACK.S." + consumer + ".2." + sequence + ".7.1755000000000000000.0", reply, "", body);
+    }
+
+    /** Runs the task as one iteration of an event loop. */
+    private static void inOneIteration(Runnable task) throws Exception {
+        EventExecutor loop = new DefaultEventExecutor();
+        try {
+            loop.submit(() -> {
+                EventLoopIteration.begin(loop);
+                task.run();
+            }).get();
+            loop.submit(() -> {}).get();
+        } finally {
+            var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        }
+    }
+
+    private List<ConsumerRequest> requests() {
+        return js.calls.stream().map(LeaderRequest::getConsumer).toList();
+    }
+
+    @Test
+    void shouldSendTheAcksOfOneIterationAsRangesAndBeforeALaterPull() throws Exception {
+        inOneIteration(() -> {
+            LongStream.of(3, 1, 2, 2, 9).forEach(sequence -> ack("C", sequence, null, "+ACK"));
+            ack("D", 5, null, "");
+            js.ask(PULL, "4");
+            ack("C", 10, null, "");
+        });
+
+        assertThat(requests())
+                .extracting(request -> request.getConsumer() + request.getAckedList() + request.getPull().getBatch())
+                .containsExactly("C[1, 2, 9, 0]0", "D[5, 0]0", "C[]4", "C[10, 0]0");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            -NAK              | NAK      | 0          | ""
+            -NAK {'delay':5}  | NAK      | 5          | ""
+            -NAK 1.5s         | NAK      | 1500000000 | ""
+            -NAK {            | NAK      | 0          | ""
+            +WPI              | PROGRESS | 0          | ""
+            +TERM bad input   | TERM     | 0          | bad input
+            zz                | UNKNOWN  | 0          | ""
+            """)
+    void shouldReadTheBodyOfAnAck(String body, ConsumerAck.Kind kind, long delayNanos, String reason) throws Exception {
+        inOneIteration(() -> ack("C", 4, null, body));
+
+        assertThat(requests().get(0).getAcksList())
+                .containsExactly(ConsumerAck.newBuilder().setKind(kind).setDeliveries(2).setStreamSeq(4).setConsumerSeq(7).setDelayNanos(delayNanos).setReason(reason).build());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"C", "C.1.2.3.4", "C.1.2.3.4.5.6", "C.1.x.3.4.5", "C.1.0.3.4.5", "C.1.99999999999999999999.3.4.5"})
+    void shouldIgnoreAnAckWithAMalformedSubject(String tokens) throws Exception {
+        inOneIteration(() -> assertThat(js.ask("$JS.ACK.S." + tokens, "")).isTrue());
+
+        assertThat(js.calls).isEmpty();
+    }
+
+    @Test
+    void shouldAnswerOnlyCommittedAcksOfDeliveredMessages() throws Exception {
+        inOneIteration(() -> {
+            ack("C", 4, INBOX, "");
+            ack("C", 5, INBOX, "");
+        });
+        assertThat(js.answers).isEmpty();
+
+        js.replied(LeaderReply.newBuilder().setConsumer(ConsumerReply.newBuilder().setDeliveredUntil(4)));
+
+        assertThat(js.answers).containsExactly("");
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldEndAPullWhoseLeaderHasChanged() {
+        Sender ann = JetStreamFixture.user("ann", "$JS.API.>", "_INBOX.>");
+        js.send(ann, PULL, INBOX, "", "{'batch':2,'group':'','min_pending':0}");
+
+        js.replied(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.LEADER_CHANGED));
+
+        assertThat(js.answers).containsExactly("NATS/1.0 409 Leadership Change\r\n\r\n");
+        assertThat(js.recipients).containsExactly(Recipient.ofJetStream(ann.login(), true));
+        assertThat(requests().get(0).getPull().getRequester().getExclusive()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'group':'g'}", "{'batch':'1'}", "{'batch':", "{'a\\r\\n':1,'b':x\r\n}", "[1]"})
+    void shouldRefuseABadPullWithOneStatusLine(String body) {
+        js.ask(PULL, body);
+
+        assertThat(js.answer()).matches("NATS/1.0 400 Bad Request - .+\r\n\r\n");
+        assertThat(js.calls).isEmpty();
+    }
+}

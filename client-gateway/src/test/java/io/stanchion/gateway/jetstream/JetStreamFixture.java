@@ -1,0 +1,158 @@
+package io.stanchion.gateway.jetstream;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import io.netty.buffer.ByteBuf;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.command.CommandProto;
+import java.util.function.Consumer;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import java.util.List;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.service.Publication;
+import io.stanchion.proto.jetstream.QueryReply;
+import java.util.Queue;
+import io.stanchion.proto.Recipient;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Sender;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.gateway.core.StubSender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
+import io.netty.buffer.Unpooled;
+
+/** A started service with the domain "hub" on a real router. The test answers for the log and the leader, and all runs on its thread. */
+final class JetStreamFixture implements StreamLog, LeaderCalls {
+    static final String INBOX = "_INBOX.client";
+    static final int MEMORY_BYTES = 8 << 20;
+    static final Sender ROOT = new StubSender("", Permissions.ALL, 1);
+
+    final Router router = new Router();
+    final JetStreamResources resources = new JetStreamResources(Runnable::run, MEMORY_BYTES);
+    final JetStreamService service;
+    final List<CommandProto> commands = new ArrayList<>();
+    final List<StreamPublication> publications = new ArrayList<>();
+    final List<LeaderRequest> calls = new ArrayList<>();
+
+    /** Headers and payload, with apostrophes for quotation marks. */
+    final List<String> answers = new ArrayList<>();
+
+    final List<Recipient> recipients = new ArrayList<>();
+
+    private final Queue<Consumer<ReplyProto>> awaitingLog = new ArrayDeque<>();
+    private final Queue<Consumer<LeaderReply>> awaitingLeader = new ArrayDeque<>();
+
+    JetStreamFixture() {
+        service = new JetStreamService(new JetStreamContext(
+                "A",
+                router,
+                this,
+                this,
+                (delayMillis, task) -> () -> {},
+                () -> JetStreamSettings.newBuilder().setEnabled(true).setDomain("hub").build(),
+                () -> ClusterInfo.newBuilder().setLeader("n1").build(),
+                resources));
+        service.start();
+        router.subscribe(Subject.of(INBOX), null, Scope.CLUSTER, message -> {
+            recipients.add(message.recipient());
+            return answers.add(message.content().toString(StandardCharsets.UTF_8).replace('"', '\''));
+        });
+    }
+
+    /** A user who may publish and subscribe only to these patterns. */
+    static Sender user(String name, String publish, String subscribe) {
+        return new StubSender(name, new Permissions(allow(publish), allow(subscribe), 0, 0), name.hashCode());
+    }
+
+    private static SubjectRules allow(String patterns) {
+        return new SubjectRules(Stream.of(patterns.split(" ")).map(SubjectRules.Entry::parse).toList(), List.of());
+    }
+
+    void onStream(String name, String... subjects) {
+        service.onStream(StreamConfig.newBuilder().setName(name).addAllSubjects(List.of(subjects)).build());
+    }
+
+    /** The body has apostrophes for quotation marks. */
+    boolean ask(String subject, String body) {
+        return send(ROOT, subject, INBOX, "", body);
+    }
+
+    /** @param header one line, or empty */
+    boolean send(Sender sender, String subject, String reply, String header, String body) {
+        String block = header.isEmpty() ? "" : "NATS/1.0\r\n" + header + "\r\n\r\n";
+        ByteBuf content = Unpooled.wrappedBuffer((block + body.replace('\'', '"')).getBytes(StandardCharsets.UTF_8));
+        return router.publish(new Message(Subject.of(subject), reply == null ? null : Subject.of(reply), block.length(), content, null, sender));
+    }
+
+    String answer() {
+        return answers.get(answers.size() - 1);
+    }
+
+    void applied(ReplyProto.Builder reply) {
+        awaitingLog.remove().accept(reply.build());
+    }
+
+    void applied(StreamReply.Builder reply) {
+        applied(ReplyProto.newBuilder().setStream(reply));
+    }
+
+    void replied(LeaderReply.Builder reply) {
+        awaitingLeader.remove().accept(reply.build());
+    }
+
+    void replied(QueryReply.Builder reply) {
+        replied(LeaderReply.newBuilder().setRead(reply));
+    }
+
+    @Override
+    public void call(LeaderRequest request, Consumer<LeaderReply> onReply) {
+        calls.add(request);
+        awaitingLeader.add(onReply);
+    }
+
+    @Override
+    public void append(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
+        commands.add(command);
+        awaitingLog.add(onReply);
+    }
+
+    @Override
+    public void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
+        append(channel, command, onReply);
+    }
+
+    @Override
+    public void publish(StreamPublication publication) {
+        publications.add(publication);
+    }
+
+    @Override
+    public void publish(Publication publication) {
+        throw new AssertionError("a message of NATS Streaming");
+    }
+
+    @Override
+    public Refusal.Code publishRefusal() {
+        return Refusal.Code.NONE;
+    }
+
+    @Override
+    public boolean isSaturated() {
+        return false;
+    }
+
+    @Override
+    public void onSaturationEnded(Runnable listener) {}
+}
