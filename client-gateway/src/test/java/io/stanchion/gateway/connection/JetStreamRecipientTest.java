@@ -1,22 +1,21 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.core.account.Accounts;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
-import io.stanchion.proto.Login;
-import io.stanchion.gateway.core.Message;
-import io.stanchion.proto.Recipient;
-import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.Term;
-import org.junit.jupiter.api.Test;
-import io.netty.buffer.Unpooled;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** What a connection of the unrestricted user root accepts from JetStream. */
 class JetStreamRecipientTest {
@@ -25,7 +24,8 @@ class JetStreamRecipientTest {
 
     private final Accounts accounts = new Accounts();
     private final EmbeddedClient client = new EmbeddedClient(
-            accounts, new Authenticator(List.of(User.withPassword("root", Password.of("pw"))), "", Authenticator.TIMEOUT_MILLIS));
+            accounts,
+            new Authenticator(List.of(User.withPassword("root", Password.of("pw"))), "", Authenticator.TIMEOUT_MILLIS));
 
     @BeforeEach
     void subscribe() {
@@ -39,7 +39,10 @@ class JetStreamRecipientTest {
     }
 
     private boolean receives(Recipient recipient) {
-        accounts.global().router().publish(new Message(Subject.of("orders"), null, 0, Unpooled.EMPTY_BUFFER, Term.of(1), null, recipient));
+        accounts.global()
+                .router()
+                .publish(
+                        new Message(Subject.of("orders"), null, 0, Unpooled.EMPTY_BUFFER, Term.of(1), null, recipient));
         return !client.read().isEmpty();
     }
 

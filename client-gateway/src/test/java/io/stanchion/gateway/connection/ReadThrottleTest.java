@@ -118,7 +118,9 @@ class ReadThrottleTest {
 
     @Test
     void shouldPauseAHeavyPublisherOfAStream() {
-        accounts.global().router().subscribe(Subject.of("service.of.stream"), null, Scope.STREAM, message -> served.add("stored"));
+        accounts.global()
+                .router()
+                .subscribe(Subject.of("service.of.stream"), null, Scope.STREAM, message -> served.add("stored"));
         EmbeddedChannel ann = connect("ann");
 
         write(ann, request("of.stream", 1) + request("of.stream", LARGE_BYTES));

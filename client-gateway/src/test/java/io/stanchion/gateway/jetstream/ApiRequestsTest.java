@@ -1,25 +1,25 @@
 package io.stanchion.gateway.jetstream;
 
-import com.google.protobuf.ByteString;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.stanchion.gateway.core.Interest;
-import io.stanchion.proto.jetstream.LeaderReply;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.gateway.core.Permissions;
-import io.stanchion.proto.stream.PurgeProgress;
-import io.stanchion.proto.jetstream.QueryReply;
-import io.stanchion.proto.Recipient;
-import io.stanchion.gateway.core.Sender;
-import io.stanchion.proto.jetstream.StoredMessage;
-import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.gateway.core.StubSender;
-import io.stanchion.gateway.core.SubjectRules;
-import org.junit.jupiter.api.Test;
-
 import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
 import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.StubSender;
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.proto.Recipient;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.stream.PurgeProgress;
+import io.stanchion.proto.stream.StreamReply;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ApiRequestsTest {
     private final JetStreamFixture js = new JetStreamFixture();
@@ -33,21 +33,26 @@ class ApiRequestsTest {
         js.replied(LeaderReply.newBuilder());
 
         assertThat(js.answer().replaceFirst("'ts':'[^']*'", "'ts':''"))
-                .isEqualTo("{'type':'io.nats.jetstream.api.v1.stream_create_response','config':{'name':'S','subjects':['S'],"
-                        + "'retention':'limits','max_consumers':-1,'max_msgs':-1,'max_bytes':-1,'max_age':0,'max_msgs_per_subject':-1,"
-                        + "'max_msg_size':-1,'discard':'old','storage':'file','num_replicas':1,'duplicate_window':120000000000,"
-                        + "'compression':'none','allow_direct':false,'mirror_direct':false,'sealed':false,'deny_delete':false,"
-                        + "'deny_purge':false,'allow_rollup_hdrs':false,'consumer_limits':{},'metadata':{'a':'1','b':''}},"
-                        + "'created':'1970-01-01T00:00:01.500Z','state':{'messages':0,'bytes':0,'first_seq':0,"
-                        + "'first_ts':'0001-01-01T00:00:00Z','last_seq':0,'last_ts':'0001-01-01T00:00:00Z','consumer_count':0},"
-                        + "'domain':'hub','cluster':{'leader':'n1'},'ts':'','did_create':true}");
+                .isEqualTo(
+                        "{'type':'io.nats.jetstream.api.v1.stream_create_response','config':{'name':'S','subjects':['S'],"
+                                + "'retention':'limits','max_consumers':-1,'max_msgs':-1,'max_bytes':-1,'max_age':0,'max_msgs_per_subject':-1,"
+                                + "'max_msg_size':-1,'discard':'old','storage':'file','num_replicas':1,'duplicate_window':120000000000,"
+                                + "'compression':'none','allow_direct':false,'mirror_direct':false,'sealed':false,'deny_delete':false,"
+                                + "'deny_purge':false,'allow_rollup_hdrs':false,'consumer_limits':{},'metadata':{'a':'1','b':''}},"
+                                + "'created':'1970-01-01T00:00:01.500Z','state':{'messages':0,'bytes':0,'first_seq':0,"
+                                + "'first_ts':'0001-01-01T00:00:00Z','last_seq':0,'last_ts':'0001-01-01T00:00:00Z','consumer_count':0},"
+                                + "'domain':'hub','cluster':{'leader':'n1'},'ts':'','did_create':true}");
         assertThat(js.resources.takenBytes()).isZero();
     }
 
     @Test
     void shouldAcceptTheZeroValuesOfLaterVersions() {
-        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','pedantic':false,'allow_msg_ttl':true,'allow_atomic':false,'persist_mode':'default','new':[1]}");
-        js.ask("$JS.API.CONSUMER.CREATE.S", "{'stream_name':'S','config':{'pause_until':'0001-01-01T00:00:00Z','priority_policy':'none'}}");
+        js.ask(
+                "$JS.API.STREAM.CREATE.S",
+                "{'name':'S','pedantic':false,'allow_msg_ttl':true,'allow_atomic':false,'persist_mode':'default','new':[1]}");
+        js.ask(
+                "$JS.API.CONSUMER.CREATE.S",
+                "{'stream_name':'S','config':{'pause_until':'0001-01-01T00:00:00Z','priority_policy':'none'}}");
 
         assertThat(js.answers).isEmpty();
         assertThat(js.commands).hasSize(2);
@@ -105,9 +110,15 @@ class ApiRequestsTest {
     void shouldKeepDeliveriesWithTheirUserUnlessItMayPublishThere(String subject, boolean isExclusive) {
         Sender ann = JetStreamFixture.user("ann", "$JS.API.> orders.>", ">");
 
-        js.send(ann, "$JS.API.CONSUMER.CREATE.S", INBOX, "", "{'stream_name':'S','config':{'deliver_subject':'" + subject + "'}}");
+        js.send(
+                ann,
+                "$JS.API.CONSUMER.CREATE.S",
+                INBOX,
+                "",
+                "{'stream_name':'S','config':{'deliver_subject':'" + subject + "'}}");
 
-        assertThat(Recipient.ofJetStream(js.commands.get(0).getPutConsumer().getRequester())).isEqualTo(Recipient.ofJetStream(ann.login(), isExclusive));
+        assertThat(Recipient.ofJetStream(js.commands.get(0).getPutConsumer().getRequester()))
+                .isEqualTo(Recipient.ofJetStream(ann.login(), isExclusive));
     }
 
     @Test
@@ -118,7 +129,9 @@ class ApiRequestsTest {
         js.send(ann, "$JS.hub.API.STREAM.DELETE.S", INBOX, "", "");
         js.send(ann, "$JS.hub.API.STREAM.DELETE.T", INBOX, "", "");
 
-        assertThat(js.commands).extracting(command -> command.getStream().getName()).containsExactly("T");
+        assertThat(js.commands)
+                .extracting(command -> command.getStream().getName())
+                .containsExactly("T");
     }
 
     @Test
@@ -159,7 +172,9 @@ class ApiRequestsTest {
     void shouldRefuseAResponseThatExceedsTheShareOfItsUser() {
         js.ask("$JS.API.STREAM.MSG.GET.S", "{'seq':1}");
 
-        js.replied(QueryReply.newBuilder().setMessage(StoredMessage.newBuilder().setData(ByteString.copyFrom(new byte[JetStreamFixture.MEMORY_BYTES]))));
+        js.replied(QueryReply.newBuilder()
+                .setMessage(StoredMessage.newBuilder()
+                        .setData(ByteString.copyFrom(new byte[JetStreamFixture.MEMORY_BYTES]))));
 
         assertThat(js.answer()).contains("10023", "STANCHION_HEAP");
         assertThat(js.resources.takenBytes()).isZero();
@@ -169,12 +184,15 @@ class ApiRequestsTest {
     void shouldReleaseTheMemoryOfALargeDirectGetWhenItIsRead() {
         js.ask("$JS.API.DIRECT.GET.S.a", "");
 
-        js.replied(QueryReply.newBuilder().setMessage(StoredMessage.newBuilder()
-                .setSubject(ByteString.copyFromUtf8("a"))
-                .setHeaders(ByteString.copyFromUtf8("NATS/1.0\r\nK: v\r\n\r\n"))
-                .setData(ByteString.copyFromUtf8("x".repeat(2 << 20)))));
+        js.replied(QueryReply.newBuilder()
+                .setMessage(StoredMessage.newBuilder()
+                        .setSubject(ByteString.copyFromUtf8("a"))
+                        .setHeaders(ByteString.copyFromUtf8("NATS/1.0\r\nK: v\r\n\r\n"))
+                        .setData(ByteString.copyFromUtf8("x".repeat(2 << 20)))));
 
-        assertThat(js.answer()).startsWith("NATS/1.0\r\nK: v\r\nNats-Stream: S\r\nNats-Subject: a\r\n").endsWith("Z\r\n\r\n" + "x".repeat(2 << 20));
+        assertThat(js.answer())
+                .startsWith("NATS/1.0\r\nK: v\r\nNats-Stream: S\r\nNats-Subject: a\r\n")
+                .endsWith("Z\r\n\r\n" + "x".repeat(2 << 20));
         assertThat(js.resources.takenBytes()).isZero();
     }
 

@@ -1,28 +1,27 @@
 package io.stanchion.gateway.jetstream;
 
-import org.junit.jupiter.api.BeforeEach;
-import io.stanchion.proto.jetstream.ConsumerAck;
-import io.stanchion.proto.jetstream.ConsumerReply;
-import io.stanchion.proto.jetstream.ConsumerRequest;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.stanchion.gateway.core.EventLoopIteration;
-import io.stanchion.proto.jetstream.LeaderReply;
-import io.stanchion.proto.jetstream.LeaderRequest;
-import java.util.List;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.proto.Recipient;
-import io.stanchion.gateway.core.Sender;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
 import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
+import io.stanchion.gateway.core.EventLoopIteration;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.proto.Recipient;
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsumerRequestsTest {
     private static final String PULL = "$JS.API.CONSUMER.MSG.NEXT.S.C";
@@ -43,9 +42,10 @@ class ConsumerRequestsTest {
         EventExecutor loop = new DefaultEventExecutor();
         try {
             loop.submit(() -> {
-                EventLoopIteration.begin(loop);
-                task.run();
-            }).get();
+                        EventLoopIteration.begin(loop);
+                        task.run();
+                    })
+                    .get();
             loop.submit(() -> {}).get();
         } finally {
             var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
@@ -66,7 +66,9 @@ class ConsumerRequestsTest {
         });
 
         assertThat(requests())
-                .extracting(request -> request.getConsumer() + request.getAckedList() + request.getPull().getBatch())
+                .extracting(request -> request.getConsumer()
+                        + request.getAckedList()
+                        + request.getPull().getBatch())
                 .containsExactly("C[1, 2, 9, 0]0", "D[5, 0]0", "C[]4", "C[10, 0]0");
     }
 
@@ -84,11 +86,20 @@ class ConsumerRequestsTest {
         inOneIteration(() -> ack("C", 4, null, body));
 
         assertThat(requests().get(0).getAcksList())
-                .containsExactly(ConsumerAck.newBuilder().setKind(kind).setDeliveries(2).setStreamSeq(4).setConsumerSeq(7).setDelayNanos(delayNanos).setReason(reason).build());
+                .containsExactly(ConsumerAck.newBuilder()
+                        .setKind(kind)
+                        .setDeliveries(2)
+                        .setStreamSeq(4)
+                        .setConsumerSeq(7)
+                        .setDelayNanos(delayNanos)
+                        .setReason(reason)
+                        .build());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"C", "C.1.2.3.4", "C.1.2.3.4.5.6", "C.1.x.3.4.5", "C.1.0.3.4.5", "C.1.99999999999999999999.3.4.5"})
+    @ValueSource(
+            strings = {"C", "C.1.2.3.4", "C.1.2.3.4.5.6", "C.1.x.3.4.5", "C.1.0.3.4.5", "C.1.99999999999999999999.3.4.5"
+            })
     void shouldIgnoreAnAckWithAMalformedSubject(String tokens) throws Exception {
         inOneIteration(() -> assertThat(js.ask("$JS.ACK.S." + tokens, "")).isTrue());
 
@@ -103,7 +114,8 @@ class ConsumerRequestsTest {
         });
         assertThat(js.answers).isEmpty();
 
-        js.replied(LeaderReply.newBuilder().setConsumer(ConsumerReply.newBuilder().setDeliveredUntil(4)));
+        js.replied(
+                LeaderReply.newBuilder().setConsumer(ConsumerReply.newBuilder().setDeliveredUntil(4)));
 
         assertThat(js.answers).containsExactly("");
         assertThat(js.resources.takenBytes()).isZero();

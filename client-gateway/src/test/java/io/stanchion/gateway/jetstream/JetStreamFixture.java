@@ -1,37 +1,37 @@
 package io.stanchion.gateway.jetstream;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import io.netty.buffer.ByteBuf;
-import io.stanchion.proto.jetstream.ClusterInfo;
-import io.stanchion.proto.command.CommandProto;
-import java.util.function.Consumer;
-import io.stanchion.proto.command.JetStreamSettings;
-import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.proto.jetstream.LeaderReply;
-import io.stanchion.proto.jetstream.LeaderRequest;
-import java.util.List;
+import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.service.Publication;
-import io.stanchion.proto.jetstream.QueryReply;
-import java.util.Queue;
-import io.stanchion.proto.Recipient;
-import io.stanchion.proto.command.Refusal;
-import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.gateway.service.StreamLog;
-import io.stanchion.gateway.service.StreamPublication;
-import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.Recipient;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.StreamReply;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A started service with the domain "hub" on a real router. The test answers for the log and the leader, and all runs on its thread. */
 final class JetStreamFixture implements StreamLog, LeaderCalls {
@@ -61,13 +61,17 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
                 this,
                 this,
                 (delayMillis, task) -> () -> {},
-                () -> JetStreamSettings.newBuilder().setEnabled(true).setDomain("hub").build(),
+                () -> JetStreamSettings.newBuilder()
+                        .setEnabled(true)
+                        .setDomain("hub")
+                        .build(),
                 () -> ClusterInfo.newBuilder().setLeader("n1").build(),
                 resources));
         service.start();
         router.subscribe(Subject.of(INBOX), null, Scope.CLUSTER, message -> {
             recipients.add(message.recipient());
-            return answers.add(message.content().toString(StandardCharsets.UTF_8).replace('"', '\''));
+            return answers.add(
+                    message.content().toString(StandardCharsets.UTF_8).replace('"', '\''));
         });
     }
 
@@ -77,11 +81,15 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
     }
 
     private static SubjectRules allow(String patterns) {
-        return new SubjectRules(Stream.of(patterns.split(" ")).map(SubjectRules.Entry::parse).toList(), List.of());
+        return new SubjectRules(
+                Stream.of(patterns.split(" ")).map(SubjectRules.Entry::parse).toList(), List.of());
     }
 
     void onStream(String name, String... subjects) {
-        service.onStream(StreamConfig.newBuilder().setName(name).addAllSubjects(List.of(subjects)).build());
+        service.onStream(StreamConfig.newBuilder()
+                .setName(name)
+                .addAllSubjects(List.of(subjects))
+                .build());
     }
 
     /** The body has apostrophes for quotation marks. */
@@ -93,7 +101,8 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
     boolean send(Sender sender, String subject, String reply, String header, String body) {
         String block = header.isEmpty() ? "" : "NATS/1.0\r\n" + header + "\r\n\r\n";
         ByteBuf content = Unpooled.wrappedBuffer((block + body.replace('\'', '"')).getBytes(StandardCharsets.UTF_8));
-        return router.publish(new Message(Subject.of(subject), reply == null ? null : Subject.of(reply), block.length(), content, null, sender));
+        return router.publish(new Message(
+                Subject.of(subject), reply == null ? null : Subject.of(reply), block.length(), content, null, sender));
     }
 
     String answer() {

@@ -1,29 +1,29 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.proto.jetstream.Advisory;
-import org.junit.jupiter.api.BeforeEach;
-import io.netty.buffer.ByteBuf;
-import com.google.protobuf.ByteString;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.stanchion.gateway.core.FixedStreamingGuard;
-import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.LargeRecord;
-import java.util.List;
-import io.stanchion.gateway.core.Message;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stanchion.proto.stream.PublishConditions;
-import io.stanchion.proto.command.Refusal;
-import io.stanchion.proto.Refusals;
-import java.util.stream.Stream;
-import io.stanchion.gateway.service.StreamPublication;
-import io.stanchion.proto.StreamRecords;
-import io.stanchion.gateway.core.Subject;
-import org.junit.jupiter.api.Test;
-import io.netty.buffer.Unpooled;
-
 import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
 import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.FixedStreamingGuard;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.Refusals;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.stream.PublishConditions;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StreamCaptureTest {
     private final JetStreamFixture js = new JetStreamFixture();
@@ -48,14 +48,24 @@ class StreamCaptureTest {
         publication.onStored(1090);
 
         assertThat(Stream.of(record.subject(), record.headers(), record.data()).map(ByteString::toStringUtf8))
-                .containsExactly("s.a", "NATS/1.0\r\nNats-Msg-Id:q\r\nNats-Expected-Last-Subject-Sequence: 0\r\n\r\n", "hello");
+                .containsExactly(
+                        "s.a", "NATS/1.0\r\nNats-Msg-Id:q\r\nNats-Expected-Last-Subject-Sequence: 0\r\n\r\n", "hello");
         assertThat(publication.conditions().build())
-                .isEqualTo(PublishConditions.newBuilder().setMessageId(ByteString.copyFromUtf8("q")).setExpectedLastSubjectSequence(0).build());
+                .isEqualTo(PublishConditions.newBuilder()
+                        .setMessageId(ByteString.copyFromUtf8("q"))
+                        .setExpectedLastSubjectSequence(0)
+                        .build());
         assertThat(js.answers).containsExactly("{'stream':'S','seq':1090,'domain':'hub'}");
     }
 
     @ParameterizedTest
-    @CsvSource({"Nats-TTL: 1s, 10166", "Nats-Batch-Id: b, 10174", "Nats-Incr: +1, 10168", "Nats-Schedule: @hourly, 10188", "Nats-Rollup: zz, 10111"})
+    @CsvSource({
+        "Nats-TTL: 1s, 10166",
+        "Nats-Batch-Id: b, 10174",
+        "Nats-Incr: +1, 10168",
+        "Nats-Schedule: @hourly, 10188",
+        "Nats-Rollup: zz, 10111"
+    })
     void shouldRefuseAHeaderThatNoStreamAllows(String header, int code) {
         js.send(ROOT, "s.a", INBOX, header, "");
 
@@ -89,7 +99,8 @@ class StreamCaptureTest {
         js.router.guardWith(new FixedStreamingGuard(List.of(Subject.of("custom.discover"))));
         js.onStream("S", ">");
 
-        Stream.of("_STAN.pub.c.secret", "_INBOX.other.1", "custom.discover", "_R_.x", "plain").forEach(subject -> js.send(ROOT, subject, null, "", ""));
+        Stream.of("_STAN.pub.c.secret", "_INBOX.other.1", "custom.discover", "_R_.x", "plain")
+                .forEach(subject -> js.send(ROOT, subject, null, "", ""));
         js.send(ROOT, "$JS.API.STREAM.CREATE.T", "forged", "", "garbage");
 
         assertThat(js.publications)
@@ -99,9 +110,9 @@ class StreamCaptureTest {
 
     @Test
     void shouldStoreAMessageOnceWhileAnOldAndANewSubjectMatchIt() {
-            js.onStream("S", "s.*", "s.>");
-            js.ask("s.a", "");
-js.ask("s.a", "");
+        js.onStream("S", "s.*", "s.>");
+        js.ask("s.a", "");
+        js.ask("s.a", "");
 
         assertThat(js.publications).hasSize(2);
     }
@@ -120,7 +131,13 @@ js.ask("s.a", "");
     void shouldStoreAdvisories() {
         js.onStream("DEAD", "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.>");
 
-        js.service.publish(Advisory.newBuilder().setKind(Advisory.Kind.MAX_DELIVERIES).setStream("S").setConsumer("C").setStreamSeq(4).setDeliveries(2).build());
+        js.service.publish(Advisory.newBuilder()
+                .setKind(Advisory.Kind.MAX_DELIVERIES)
+                .setStream("S")
+                .setConsumer("C")
+                .setStreamSeq(4)
+                .setDeliveries(2)
+                .build());
 
         StreamRecords.Fields record = recordOf(js.publications.get(0));
         assertThat(record.subject().toStringUtf8()).endsWith("MAX_DELIVERIES.S.C");

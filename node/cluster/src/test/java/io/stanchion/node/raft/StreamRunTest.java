@@ -1,28 +1,28 @@
 package io.stanchion.node.raft;
 
-import io.stanchion.proto.jetstream.ApiError;
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
-import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.CommandProto;
-import java.io.IOException;
-import io.stanchion.proto.JetStreamError;
-import java.util.List;
-import io.stanchion.proto.stream.PublishConditions;
-import io.stanchion.proto.stream.PublishProto;
-import io.stanchion.proto.Records;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
-import java.util.stream.Stream;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
-import io.stanchion.gateway.service.StreamPublication;
-import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.stream.StreamReply;
-import org.junit.jupiter.api.Test;
 import io.stanchion.proto.stream.UnstoredRecords;
-
-import static org.assertj.core.api.Assertions.assertThat;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class StreamRunTest {
     private final LogBatch batch = new LogBatch();
@@ -38,7 +38,8 @@ class StreamRunTest {
         Published(String stream, String data) {
             this.stream = stream;
             this.data = data;
-            this.record = StreamRecords.of(ByteString.copyFromUtf8("s"), ByteString.EMPTY, ByteString.copyFromUtf8(data));
+            this.record =
+                    StreamRecords.of(ByteString.copyFromUtf8("s"), ByteString.EMPTY, ByteString.copyFromUtf8(data));
         }
 
         @Override
@@ -120,11 +121,17 @@ class StreamRunTest {
         second.conditions = PublishConditions.newBuilder().setWrongStream(true);
         add(first, new Published("T", "c"), second);
 
-        assertThat(sealed()).hasSize(2).first().isEqualTo(CommandProto.newBuilder()
-                .setStream(first.command().toBuilder().setPublish(PublishProto.newBuilder()
-                        .setRecords(Records.of(first.record).concat(Records.of(second.record)))
-                        .addConditions(PublishConditions.newBuilder().setIndex(1).setWrongStream(true))))
-                .build());
+        assertThat(sealed())
+                .hasSize(2)
+                .first()
+                .isEqualTo(CommandProto.newBuilder()
+                        .setStream(first.command().toBuilder()
+                                .setPublish(PublishProto.newBuilder()
+                                        .setRecords(Records.of(first.record).concat(Records.of(second.record)))
+                                        .addConditions(PublishConditions.newBuilder()
+                                                .setIndex(1)
+                                                .setWrongStream(true))))
+                        .build());
     }
 
     @Test
@@ -143,12 +150,22 @@ class StreamRunTest {
         Stream.of("a", "b", "c", "d", "e", "f").forEach(data -> add(new Published("S", data)));
         sealed();
 
-        batch.answered(BatchReply.newBuilder().addReplies(ReplyProto.newBuilder().setStream(StreamReply.newBuilder()
-                .setFirstSequence(10)
-                .addExceptions(UnstoredRecords.newBuilder().setIndex(1).setCount(1).setDuplicateOf(3))
-                .addExceptions(UnstoredRecords.newBuilder().setIndex(3).setCount(2).setError(JetStreamError.WRONG_STREAM.toProto())))).build());
+        batch.answered(BatchReply.newBuilder()
+                .addReplies(ReplyProto.newBuilder()
+                        .setStream(StreamReply.newBuilder()
+                                .setFirstSequence(10)
+                                .addExceptions(UnstoredRecords.newBuilder()
+                                        .setIndex(1)
+                                        .setCount(1)
+                                        .setDuplicateOf(3))
+                                .addExceptions(UnstoredRecords.newBuilder()
+                                        .setIndex(3)
+                                        .setCount(2)
+                                        .setError(JetStreamError.WRONG_STREAM.toProto()))))
+                .build());
         batch.complete();
 
-        assertThat(answers).containsExactly("a 10", "b duplicate of 3", "c 11", "d WRONG_STREAM", "e WRONG_STREAM", "f 12");
+        assertThat(answers)
+                .containsExactly("a 10", "b duplicate of 3", "c 11", "d WRONG_STREAM", "e WRONG_STREAM", "f 12");
     }
 }
