@@ -1,0 +1,20 @@
+package io.stanchion.gateway.jetstream.publish;
+
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.gateway.service.StreamLog;
+
+/**
+ * What the streams of one account need to store messages.
+ *
+ * @param domain empty for none
+ */
+public record PublishContext(
+        String account,
+        String domain,
+        Router router,
+        StreamLog log,
+        FencedRefusals refusals,
+        Responses responses,
+        Publishers publishers) {}
