@@ -34,7 +34,8 @@ public final class ClientErrors implements Checker {
         List<Finding> findings = new ArrayList<>();
         Disconnects disconnects = Disconnects.in(input.history(), Action.DISCONNECT);
         LinkOutages outages = LinkOutages.in(input);
-        for (Event event : input.history().select(one -> !one.action().isJetStream()).toList()) {
+        for (Event event :
+                input.history().select(one -> !one.action().isJetStream()).toList()) {
             Operation operation = new Operation(event.process(), event.operation());
             if (event.phase() == Phase.INVOKE) {
                 open.put(operation, event);

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * @param settings lines for the {@code streaming} block of each node's configuration
  */
 public record ClusterRequirements(int nodes, Set<Part> parts, List<String> settings) {
+    /** Clients behind a link reach the JetStream of the nodes by this domain. */
+    public static final String JETSTREAM_DOMAIN = "chaos";
+
     /** Three processes on loopback. */
     public static final ClusterRequirements PLAIN = of();
 
@@ -84,8 +87,12 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         return new ClusterRequirements(size, parts, settings);
     }
 
-    public ClusterRequirements and(Part part) {
-        Set<Part> wanted = EnumSet.of(part);
+    /** With JetStream, unless the nodes have routes to a nats-server: they refuse that combination. */
+    public ClusterRequirements andJetStreamIfPossible() {
+        if (has(Part.ROUTE)) {
+            return this;
+        }
+        Set<Part> wanted = EnumSet.of(Part.JETSTREAM);
         wanted.addAll(parts);
         return new ClusterRequirements(nodes, wanted, settings);
     }
@@ -104,7 +111,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         return parts.stream().map(LINK_KINDS::get).filter(Objects::nonNull).findFirst();
     }
 
-    boolean has(Part part) {
+    public boolean has(Part part) {
         return parts.contains(part);
     }
 

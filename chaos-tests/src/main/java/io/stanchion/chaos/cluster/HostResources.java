@@ -58,7 +58,9 @@ final class HostResources implements AutoCloseable {
     }
 
     String configurationOf(NodePlan node) {
-        return (hasJetStream ? "jetstream: enabled\n" : "") + (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node))) + plan.configurationOf(node);
+        return (hasJetStream ? "jetstream { domain: " + ClusterRequirements.JETSTREAM_DOMAIN + " }\n" : "")
+                + (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node)))
+                + plan.configurationOf(node);
     }
 
     ProcessEnvironment environmentOf(NodePlan node) {

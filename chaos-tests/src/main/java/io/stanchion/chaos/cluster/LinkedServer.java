@@ -26,9 +26,6 @@ public final class LinkedServer implements AutoCloseable {
     /** For clients that have a read timeout. */
     private static final String CLIENT_PINGS = "ping_interval: \"5s\"\n";
 
-    /** By default, nats-server lets no JetStream subjects pass a leaf node connection. */
-    private static final String FORWARD_JETSTREAM = "default_js_domain: { \"$G\": \"\" }\n";
-
     private final LinkKind kind;
     private final ProxiedLinks links;
     private final ReferenceServer server;
@@ -57,7 +54,7 @@ public final class LinkedServer implements AutoCloseable {
                 return new LinkedServer(
                         kind,
                         links,
-                        ReferenceServer.start(ReferenceServer.Version.LATEST, name, CLIENT_PINGS + FORWARD_JETSTREAM + links.ofServer()));
+                        ReferenceServer.start(ReferenceServer.Version.LATEST, name, CLIENT_PINGS + links.ofServer()));
             } catch (IOException | InterruptedException e) {
                 links.close();
                 throw e;

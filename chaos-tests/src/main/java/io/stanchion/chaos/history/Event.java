@@ -1,6 +1,5 @@
 package io.stanchion.chaos.history;
 
-import io.stanchion.chaos.bench.sizing.Phase;
 import java.util.Locale;
 import java.util.function.Consumer;
 

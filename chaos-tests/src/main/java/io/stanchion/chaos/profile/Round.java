@@ -1,8 +1,5 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.chaos.checker.jetstream.JetStreamCheckers;
-import io.stanchion.chaos.cluster.ClusterRequirements;
-import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -10,8 +7,10 @@ import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.ReplicaStatus;
 import io.stanchion.chaos.checker.input.StopTimes;
+import io.stanchion.chaos.checker.jetstream.JetStreamCheckers;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterException;
+import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.NodeException;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
@@ -26,6 +25,7 @@ import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.ClientProcess;
 import io.stanchion.chaos.workload.Limits;
 import io.stanchion.chaos.workload.SubscriberPlan;
+import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardCopyOption;
@@ -49,6 +49,7 @@ final class Round {
 
     private final Nemesis nemesis;
     private final RoundSettings settings;
+    private final ClusterRequirements requirements;
     private final List<ClientProcess> clients = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
     private final List<ReplicaStatus> replicas = new ArrayList<>();
@@ -60,6 +61,7 @@ final class Round {
     Round(RoundSettings settings) {
         this.nemesis = settings.plan().nemesis();
         this.settings = settings;
+        this.requirements = nemesis.requirements().andJetStreamIfPossible();
     }
 
     /** Leaves the histories in the directory of the settings, and the logs of the nodes beside them. */
@@ -67,10 +69,8 @@ final class Round {
         try (HistoryWriter history =
                         new HistoryWriter(settings.directory().resolve("controller" + History.SUFFIX), "controller");
                 ProcessCluster cluster = ProcessCluster.startFor(
-                        nemesis.requirements()
-                                .and(ClusterRequirements.Part.JETSTREAM)
-                                .andSettings(
-                                        Limits.OF_WORKLOAD.toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
+                        requirements.andSettings(
+                                Limits.OF_WORKLOAD.toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
                         settings.plan().variant())) {
             try {
                 injectUnderLoad(cluster, history);
@@ -97,6 +97,10 @@ final class Round {
         } finally {
             loadEnded.countDown();
         }
+    }
+
+    private boolean hasJetStream() {
+        return requirements.has(ClusterRequirements.Part.JETSTREAM);
     }
 
     /** As few as possible, so that a delivery that is counted wrongly shows. But their ack waits must outlast a stalled connection. */
@@ -137,6 +141,7 @@ final class Round {
                     cluster.clusterId(),
                     cluster.isLinked() ? List.of(cluster.linked().server().url()) : cluster.urlsFrom(preferred),
                     cluster.isLinked(),
+                    hasJetStream(),
                     settings.directory().resolve("client-" + i + History.SUFFIX),
                     random.nextLong(),
                     settings.perSecond() / ClientPlan.PROCESSES,
@@ -255,7 +260,9 @@ final class Round {
                 Limits.OF_WORKLOAD,
                 settings.pauseMax());
         findings.addAll(Checkers.check(input));
-        findings.addAll(JetStreamCheckers.check(input));
+        if (hasJetStream()) {
+            findings.addAll(JetStreamCheckers.check(input));
+        }
         return Verdict.of(settings, input, findings, (System.nanoTime() - beginNanos) / 1_000_000_000);
     }
 

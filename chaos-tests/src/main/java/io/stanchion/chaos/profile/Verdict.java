@@ -1,10 +1,10 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.chaos.bench.sizing.Phase;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.Publishes.Publish;
 import io.stanchion.chaos.history.Action;
+import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.DeliveryPath;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.stanchion.chaos.workload;
 
-import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
+import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,9 +77,9 @@ public final class ClientMain {
     }
 
     private void run() throws IOException, InterruptedException {
-        JetStreamWorkload jetStream = new JetStreamWorkload(plan, history, stopped);
-        jetStream.start();
         open();
+        Optional<JetStreamWorkload> jetStream =
+                plan.hasJetStream() ? Optional.of(JetStreamWorkload.start(plan, history, stopped)) : Optional.empty();
         System.out.println("ready");
         Thread publishing = new Thread(this::publishAll, "publish");
         publishing.setDaemon(true);
@@ -95,7 +96,7 @@ public final class ClientMain {
         BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
         for (String order = orders.readLine(); order != null && !order.equals("quit"); order = orders.readLine()) {
             if (order.equals("drain")) {
-                jetStream.drain();
+                jetStream.ifPresent(JetStreamWorkload::drain);
                 System.out.println("drained");
                 continue;
             }

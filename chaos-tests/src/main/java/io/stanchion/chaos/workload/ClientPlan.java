@@ -12,6 +12,7 @@ import java.util.Random;
  * @param number of the process among those of a run; determines its behaviour
  * @param urls servers in order of preference
  * @param isBehindLink whether that server is linked to the cluster, so that requests get lost while the connection stays open
+ * @param hasJetStream whether the process also runs the JetStream workload
  * @param perSecond publishes of the process in a second, all writers together
  * @param timeoutSeconds how long a publish waits for its acknowledgement, and a request for its answer
  */
@@ -20,6 +21,7 @@ public record ClientPlan(
         String clusterId,
         List<String> urls,
         boolean isBehindLink,
+        boolean hasJetStream,
         Path historyFile,
         long seed,
         int perSecond,
@@ -53,6 +55,7 @@ public record ClientPlan(
                 clusterId,
                 String.join(",", urls),
                 Boolean.toString(isBehindLink),
+                Boolean.toString(hasJetStream),
                 historyFile.toString(),
                 Long.toString(seed),
                 Integer.toString(perSecond),
@@ -65,10 +68,11 @@ public record ClientPlan(
                 args[1],
                 List.of(args[2].split(",", -1)),
                 Boolean.parseBoolean(args[3]),
-                Path.of(args[4]),
-                Long.parseLong(args[5]),
-                Integer.parseInt(args[6]),
-                Integer.parseInt(args[7]));
+                Boolean.parseBoolean(args[4]),
+                Path.of(args[5]),
+                Long.parseLong(args[6]),
+                Integer.parseInt(args[7]),
+                Integer.parseInt(args[8]));
     }
 
     /**

@@ -110,7 +110,11 @@ final class CheckerInputFixture {
             long last =
                     messages.isEmpty() ? 0 : messages.get(messages.size() - 1).sequence();
             nodes.add(new NodeStore(
-                    node, Map.of(CHANNEL, new StoredChannel(first, last, messages)), Map.of(), deadLetters, digests.get(node)));
+                    node,
+                    Map.of(CHANNEL, new StoredChannel(first, last, messages)),
+                    Map.of(),
+                    deadLetters,
+                    digests.get(node)));
         });
         return CheckerInput.of(
                 History.of(events),

@@ -11,8 +11,8 @@ class ClientPlanTest {
     @SeededTest
     void shouldHaveADurableAndAPlainSubscriberOnEveryDeliveryPath(long seed) {
         List<SubscriberPlan> residents = IntStream.range(0, ClientPlan.PROCESSES)
-                .mapToObj(
-                        number -> new ClientPlan(number, "cluster", List.of(), false, Path.of(""), seed + number, 1, 1))
+                .mapToObj(number ->
+                        new ClientPlan(number, "cluster", List.of(), false, true, Path.of(""), seed + number, 1, 1))
                 .flatMap(plan -> plan.permanentSubscribers().stream())
                 .toList();
 

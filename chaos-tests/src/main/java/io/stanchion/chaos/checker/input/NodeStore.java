@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetters in the order of their channels
  */
 public record NodeStore(
-        String node, Map<String, StoredChannel> channels, Map<String, StoredChannel> streams, List<StoredMessage> deadLetters, StoredDigest digest) {
+        String node,
+        Map<String, StoredChannel> channels,
+        Map<String, StoredChannel> streams,
+        List<StoredMessage> deadLetters,
+        StoredDigest digest) {
     private static final String DEAD = "dead.";
     private static final StoredChannel EMPTY = new StoredChannel(1, 0, List.of());
 

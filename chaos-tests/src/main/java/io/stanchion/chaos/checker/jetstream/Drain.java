@@ -1,9 +1,9 @@
 package io.stanchion.chaos.checker.jetstream;
 
-import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
+import io.stanchion.chaos.history.Phase;
 import java.util.stream.Stream;
 
 /** The phase after the load, in which the clients wait for their consumers. Its own writes need not reach all consumers. */

@@ -1,11 +1,11 @@
 package io.stanchion.chaos.checker.jetstream;
 
-import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.checker.Checker;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.History;
+import io.stanchion.chaos.history.Phase;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -23,11 +23,11 @@ final class Linearizability implements Checker {
     @Override
     public List<Finding> check(CheckerInput input) {
         History history = input.history();
-        Stream<Operation> watched = history.select(Action.KV_WATCH, Phase.INFO)
-                .map(event -> Operation.ofWatch(event, history));
-        return Stream.concat(
-                        Operation.allOf(history, Action.KV_GET, Action.KV_PUT, Action.KV_UPDATE).stream(), watched)
-                .collect(Collectors.groupingBy(operation -> operation.invoked().channel(), TreeMap::new, Collectors.toList()))
+        Stream<Operation> watched =
+                history.select(Action.KV_WATCH, Phase.INFO).map(event -> Operation.ofWatch(event, history));
+        return Stream.concat(Operation.allOf(history, Action.KV_GET, Action.KV_PUT, Action.KV_UPDATE).stream(), watched)
+                .collect(Collectors.groupingBy(
+                        operation -> operation.invoked().channel(), TreeMap::new, Collectors.toList()))
                 .entrySet()
                 .stream()
                 .flatMap(key -> Register.check(key.getKey(), key.getValue()).stream())

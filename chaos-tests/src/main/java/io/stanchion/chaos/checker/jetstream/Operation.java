@@ -1,9 +1,9 @@
 package io.stanchion.chaos.checker.jetstream;
 
-import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
+import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.MessageStamp;
 import java.util.LinkedHashMap;
 import java.util.List;

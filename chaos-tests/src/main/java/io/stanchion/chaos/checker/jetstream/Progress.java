@@ -1,12 +1,12 @@
 package io.stanchion.chaos.checker.jetstream;
 
-import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.checker.Checker;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
+import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.jetstream.ConsumerPlan;
 import java.util.ArrayList;

@@ -73,7 +73,9 @@ final class Register {
         }
         if (operation.isRefused()) {
             if (expectedBy(operation) == revision) {
-                report("a compare-and-set was refused although it expected the current revision " + revision, operation);
+                report(
+                        "a compare-and-set was refused although it expected the current revision " + revision,
+                        operation);
             }
         } else if (revision > 0) {
             assign(revision, operation);
@@ -143,10 +145,7 @@ final class Register {
 
     private void requireNotAfterLater(Operation operation, String what) {
         if (firstEnded != null && firstEnded.endNanos() < operation.beginNanos()) {
-            report(
-                    what + " began after a client had seen revision " + firstEnded.sequence(),
-                    firstEnded,
-                    operation);
+            report(what + " began after a client had seen revision " + firstEnded.sequence(), firstEnded, operation);
         }
     }
 

@@ -48,11 +48,11 @@ final class SkippedMessages implements Checker {
 
     private void checkAcks(ConsumerPlan consumer, List<Event> traffic, CheckerInput input, List<Finding> findings) {
         NodeStore.StoredChannel stream = input.stores().get(0).stream(consumer.stream());
-        long last =
-                consumer.stream().equals(Streams.JOBS) // the work queue gets no messages after the load
-                        ? Math.max(stream.last(), Drain.lastSequenceBefore(input, Streams.JOBS))
-                        : Drain.lastSequenceBefore(input, consumer.stream());
-        NavigableSet<Long> missing = LongStream.rangeClosed(1, last).boxed().collect(Collectors.toCollection(TreeSet::new));
+        long last = consumer.stream().equals(Streams.JOBS) // the work queue gets no messages after the load
+                ? Math.max(stream.last(), Drain.lastSequenceBefore(input, Streams.JOBS))
+                : Drain.lastSequenceBefore(input, consumer.stream());
+        NavigableSet<Long> missing =
+                LongStream.rangeClosed(1, last).boxed().collect(Collectors.toCollection(TreeSet::new));
         for (StoredMessage message : stream.messages()) {
             if (message.stamp() != null && !consumer.matches(message.stamp())) {
                 missing.remove(message.sequence());
@@ -65,8 +65,8 @@ final class SkippedMessages implements Checker {
             long first = missing.first();
             findings.add(new Finding(
                     name(),
-                    consumer.name() + " did not deliver " + consumer.stream() + " " + first + " until it was acknowledged ("
-                            + missing.size() + " such messages up to " + last + ")",
+                    consumer.name() + " did not deliver " + consumer.stream() + " " + first
+                            + " until it was acknowledged (" + missing.size() + " such messages up to " + last + ")",
                     traffic.stream()
                             .filter(event -> Math.abs(event.sequence() - first) <= 1)
                             .toList()));

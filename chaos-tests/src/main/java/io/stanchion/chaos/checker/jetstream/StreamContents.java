@@ -31,7 +31,8 @@ final class StreamContents implements Checker {
             if (!jobs.isEmpty()) {
                 findings.add(new Finding(
                         name(),
-                        "node " + store.node() + " still has " + jobs.size() + " messages in the work queue, the first at "
+                        "node " + store.node() + " still has " + jobs.size()
+                                + " messages in the work queue, the first at "
                                 + jobs.get(0).sequence(),
                         List.of()));
             }

@@ -59,7 +59,8 @@ final class StreamSequences implements Checker {
         List<Sighting> sightings = new ArrayList<>();
         for (Operation publish : publishes) {
             if (publish.isOk()) {
-                sightings.add(new Sighting(publish.stamp(), publish.sequence(), "a PubAck", Operation.evidence(publish)));
+                sightings.add(
+                        new Sighting(publish.stamp(), publish.sequence(), "a PubAck", Operation.evidence(publish)));
             }
         }
         input.history()
@@ -103,7 +104,8 @@ final class StreamSequences implements Checker {
             if (earliest != null && earliest.endNanos() < attempts.get(0).beginNanos()) {
                 findings.add(new Finding(
                         name(),
-                        sighting + ", before " + earliest.stamp() + ", which was acknowledged before the other was sent",
+                        sighting + ", before " + earliest.stamp()
+                                + ", which was acknowledged before the other was sent",
                         Operation.evidence(earliest, attempts.get(0))));
             }
             for (Operation attempt : attempts) {

@@ -28,8 +28,8 @@ final class Watches implements Checker {
     @Override
     public List<Finding> check(CheckerInput input) {
         List<Operation> writes = Operation.allOf(input.history(), Action.KV_PUT, Action.KV_UPDATE);
-        List<Operation> expected = Drain.acknowledgedBefore(input, Action.KV_PUT, Action.KV_UPDATE)
-                .toList();
+        List<Operation> expected =
+                Drain.acknowledgedBefore(input, Action.KV_PUT, Action.KV_UPDATE).toList();
         List<Finding> findings = new ArrayList<>();
         for (int process = 0; process < ClientPlan.PROCESSES; process++) {
             String watch = ConsumerPlan.watchOf(process);

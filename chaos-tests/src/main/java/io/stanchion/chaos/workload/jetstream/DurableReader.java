@@ -10,18 +10,18 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerInfo;
-import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
+import io.stanchion.chaos.history.Phase;
 import java.io.IOException;
 import java.util.Random;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.concurrent.Executor;
 
 /**
  * Receives the messages of a durable consumer. While the load runs, it ignores or rejects some first deliveries. Half of its acks ask for an

@@ -6,11 +6,13 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.PushSubscribeOptions;
+import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
-import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.cluster.Await;
+import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.HistoryWriter;
+import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.Connections;
 import java.io.IOException;
@@ -28,7 +30,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.nats.client.Subscription;
 
 /**
  * The JetStream clients of one client process. Requests start at a fixed rate, each on a thread of its own, so they continue while a node is
@@ -70,18 +71,14 @@ public final class JetStreamWorkload {
         T run() throws IOException, JetStreamApiException, InterruptedException;
     }
 
-    /**
-     * Connects, and creates the streams. Waits until the server serves JetStream.
-     *
-     * @param stopped becomes true at the end of the load
-     */
-    public JetStreamWorkload(ClientPlan plan, HistoryWriter history, AtomicBoolean stopped)
+    private JetStreamWorkload(ClientPlan plan, HistoryWriter history, AtomicBoolean stopped)
             throws IOException, InterruptedException {
         this.plan = plan;
         this.stopped = stopped;
         recorder = new Recorder(history, stopped);
         random = new Random(plan.seed());
         options = JetStreamOptions.builder()
+                .domain(plan.isBehindLink() ? ClusterRequirements.JETSTREAM_DOMAIN : null)
                 .requestTimeout(plan.timeout().dividedBy(2))
                 .build();
         String name = plan.name() + "-jetstream";
@@ -97,8 +94,19 @@ public final class JetStreamWorkload {
         jobPublisher = new StreamPublisher(connection.jetStream(options), Streams.JOBS, plan.number(), recorder);
     }
 
-    /** Starts the consumers, and then the load. */
-    public void start() throws InterruptedException {
+    /**
+     * Creates the streams and consumers, and starts the load. Waits until the server serves JetStream.
+     *
+     * @param stopped becomes true at the end of the load
+     */
+    public static JetStreamWorkload start(ClientPlan plan, HistoryWriter history, AtomicBoolean stopped)
+            throws IOException, InterruptedException {
+        JetStreamWorkload workload = new JetStreamWorkload(plan, history, stopped);
+        workload.startClients();
+        return workload;
+    }
+
+    private void startClients() throws InterruptedException {
         for (ConsumerPlan consumer : ConsumerPlan.PULL) {
             startReader(consumer);
         }
@@ -132,8 +140,7 @@ public final class JetStreamWorkload {
                         connection.createDispatcher(),
                         this::onOrdered,
                         false,
-                        PushSubscribeOptions.builder()
-                                .stream(Streams.LOG)
+                        PushSubscribeOptions.builder().stream(Streams.LOG)
                                 .ordered(true)
                                 .configuration(ConsumerConfiguration.builder()
                                         .flowControl(HEARTBEAT)

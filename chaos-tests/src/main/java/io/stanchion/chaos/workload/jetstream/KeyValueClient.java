@@ -8,9 +8,9 @@ import io.nats.client.KeyValueOptions;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.KeyValueWatchOption;
 import io.nats.client.api.KeyValueWatcher;
-import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
+import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.MessageStamp;
 import java.io.IOException;
 import java.util.Map;
@@ -85,9 +85,7 @@ final class KeyValueClient {
         MessageStamp stamp = new MessageStamp(writer, counter.incrementAndGet(), key);
         Recorder.Request request = recorder.invoke(
                 action,
-                event -> event.on(key, party())
-                        .message(writer, stamp.counter())
-                        .stored(Event.NONE, expected, false));
+                event -> event.on(key, party()).message(writer, stamp.counter()).stored(Event.NONE, expected, false));
         try {
             byte[] value = stamp.toPayload(0);
             long revision = action == Action.KV_PUT ? bucket.put(key, value) : bucket.update(key, value, expected);

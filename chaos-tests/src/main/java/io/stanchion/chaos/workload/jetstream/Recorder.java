@@ -1,16 +1,16 @@
 package io.stanchion.chaos.workload.jetstream;
 
 import io.nats.client.JetStreamApiException;
-import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.HistoryWriter;
+import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.MessageStamp;
+import java.net.HttpURLConnection;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import java.net.HttpURLConnection;
 
 /** Writes the requests and deliveries of the JetStream workload into the history of its process. Thread-safe. */
 final class Recorder {

@@ -29,7 +29,7 @@ public final class Streams {
     static final List<String> KEYS = List.of("x", "y", "z");
 
     /** Longer than any round, also if a clock jumps. */
-    private static final Duration DUPLICATE_WINDOW = Duration.ofDays(3650);
+    private static final Duration DUPLICATE_WINDOW = Duration.ofDays(30);
 
     private Streams() {}
 

@@ -49,9 +49,13 @@ final class HistoryFixture {
     }
 
     void publish(double from, double to, String stream, long number, Phase outcome, long sequence, String note) {
-        request(from, to, Action.STREAM_PUBLISH, message(stream, "writer", number), outcome, event -> event.atSequence(
-                        sequence)
-                .withNote(note));
+        request(
+                from,
+                to,
+                Action.STREAM_PUBLISH,
+                message(stream, "writer", number),
+                outcome,
+                event -> event.atSequence(sequence).withNote(note));
     }
 
     void publish(double from, double to, String stream, long number, long sequence) {

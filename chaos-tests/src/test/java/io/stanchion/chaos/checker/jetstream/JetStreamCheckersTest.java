@@ -12,11 +12,11 @@ import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.jetstream.ConsumerPlan;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test inserts a violation into a valid round: six messages in each stream and six revisions, one a second, which all consumers get. */
 class JetStreamCheckersTest {
