@@ -5,6 +5,7 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.PushSubscribeOptions;
 import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
@@ -158,12 +159,13 @@ public final class JetStreamWorkload {
         lastOrdered.set(sequence);
     }
 
-    /** Blocks until the node accepts clients, which a standby server may never do. */
+    /** Blocks until the node accepts clients, which a standby server may never do. The connection outlasts a pause of the node. */
     private KeyValueClient connectPinned(int index) throws IOException, InterruptedException {
         Connection toOneNode = Nats.connectReconnectOnConnect(
                 Connections.options(plan.name() + "-pinned", List.of(plan.urls().get(index)))
                         .ignoreDiscoveredServers()
                         .reconnectWait(RETRY_INTERVAL)
+                        .pingInterval(Options.DEFAULT_PING_INTERVAL)
                         .build());
         int writer = ClientPlan.PROCESSES + plan.number() + index;
         return untilSuccess(() -> new KeyValueClient(toOneNode, options, writer, recorder));
