@@ -1,4 +1,7 @@
 package io.stanchion.raftsm;
+import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.model.index.IndexKey;
+import io.stanchion.raftsm.model.index.Index;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.model.MachineState;
@@ -12,7 +15,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A store that keeps all it is given in memory, and insists on being given it properly. */
-public final class MemoryStore implements RunIndex {
+public final class MemoryStore implements RunIndex, IndexStore {
+ private final TreeMap<IndexKey, ByteString> index = new TreeMap<>();
     private final Map<Changes.Table, TreeMap<String, Changes.Row>> tables = new TreeMap<>();
     private final Map<Long, NavigableMap<Long, Changes.PutRun>> channels = new TreeMap<>();
 
@@ -31,7 +35,33 @@ public final class MemoryStore implements RunIndex {
             }
         });
         changes.rows().forEach(this::put);
+        write(changes.index());
         checkGapsAreTrimmed();
+    }
+
+    private void write(Index.Writes writes) {
+        writes.rows().forEach(row -> index.compute(row.key(), (key, former) -> row.value()));
+        writes.droppedSpaces().forEach(space -> index.subMap(IndexKey.startOf(space), IndexKey.startOf(space + 1)).clear());
+    }
+
+    public int indexRows() {
+        return index.size();
+    }
+
+    @Override
+    public @Nullable ByteString get(IndexKey key) {
+        return index.get(key);
+    }
+
+    @Override
+    public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max) {
+        NavigableMap<IndexKey, ByteString> range = index.subMap(from, true, to, false);
+        return (order == Order.ASCENDING ? range : range.descendingMap()).entrySet().stream().limit(max).map(row -> new Entry(row.getKey(), row.getValue())).toList();
+    }
+
+    @Override
+    public ByteString keyOf(ByteString name, int start, int end) {
+        return name.substring(start, end);
     }
 
     /** An import may skip sequences once its channel is empty. The trim that has emptied it comes after the runs of the same write. */
@@ -89,7 +119,7 @@ public final class MemoryStore implements RunIndex {
     }
 
     public MachineState restore() {
-        return MachineState.restore(this, rows());
+        return MachineState.restore(this, this, rows());
     }
 
     /** What the messages from {@code first} on weigh, a cut run counted by its part. */

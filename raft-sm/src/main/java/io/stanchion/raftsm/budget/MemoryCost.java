@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.budget;
+import io.stanchion.proto.jetstream.StreamSource;
+import io.stanchion.proto.jetstream.StreamConfig;
 
 import java.util.List;
 
@@ -14,6 +16,15 @@ public final class MemoryCost {
 
     /** Most of it is for the headers of runs that the store reads ahead to trim the channel. */
     private static final int CHANNEL_BYTES = 4_400;
+
+    /** Besides its channel. Includes the ID of its last message. */
+    private static final int STREAM_BYTES = 2_000;
+
+    /** The objects of a subject, a tag, a source or an entry of metadata; for a subject, also the subscription of the gateway. */
+    private static final int CONFIG_ELEMENT_BYTES = 600;
+
+    /** The configuration is in the model, in the gateway and in a row, and a character may take two bytes. */
+    private static final int CONFIG_COPIES = 6;
 
     private static final int CONSUMER_BYTES = 1_300;
 
@@ -57,6 +68,15 @@ public final class MemoryCost {
     /** The name is kept in lower case, too. */
     public static long ofChannel(String name, String user) {
         return CHANNEL_BYTES + 2 * ofText(name) + ofText(user);
+    }
+
+    /** Of the part of a channel that only a stream has. Its index is not on the heap. */
+    public static long ofStream(StreamConfig config) {
+        long elements = (long) config.getSubjectsCount() + config.getMetadataCount() + config.getPlacement().getTagsCount() + config.getMirror().getSubjectTransformsCount();
+        for (StreamSource source : config.getSourcesList()) {
+            elements += 1 + source.getSubjectTransformsCount();
+        }
+        return STREAM_BYTES + CONFIG_ELEMENT_BYTES * elements + (long) CONFIG_COPIES * config.getSerializedSize();
     }
 
     /** @param formerInboxBytes the sum of {@link #ofFormerInbox}; one is prepaid */

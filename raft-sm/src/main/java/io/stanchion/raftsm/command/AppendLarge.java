@@ -20,7 +20,7 @@ import io.stanchion.raftsm.model.row.ChunkedData;
  */
 public record AppendLarge(UploadProto upload, Message message) implements Command {
     /** A command that can store a large message. */
-    public sealed interface Message permits Append, ImportMessages {
+    public sealed interface Message permits Append, ImportMessages, Publish {
         ByteString records();
 
         /** The same command with other records. */
@@ -31,9 +31,11 @@ public record AppendLarge(UploadProto upload, Message message) implements Comman
     }
 
     public static String check(CommandProto proto) {
-        ByteString records = proto.hasAppend()
-                ? proto.getAppend().getRecords()
-                : proto.getImportMessages().getRecords();
+        ByteString records = switch (proto.getCommandCase()) {
+            case APPEND -> proto.getAppend().getRecords();
+            case STREAM -> proto.getStream().getPublish().getRecords();
+            default -> proto.getImportMessages().getRecords();
+        };
         return Records.count(records) == 1 ? "" : "an upload for anything but one message";
     }
 

@@ -1,4 +1,7 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.row.StoreTotals;
+import io.stanchion.raftsm.model.row.ChannelMessages;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.ImportedProto;
@@ -23,23 +26,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A named log of messages, with its consumers.
- *
- * <p>Invariant: the stored messages are {@code first..last} without gaps; if there are none, first = last + 1. Sequences start at 1 and are
- * never reused.
- */
+/** A named log of messages, with its consumers. A channel that is a stream of JetStream also has a {@link Stream}. */
 public final class Channel extends StoredRow {
     /** Most runs that one entry may delete. The rest is left to later entries, because a long entry would delay everything. */
     static final int RUNS_DROPPED_MAX = 10_000;
 
-    private static final long UNKNOWN = -1;
+    
 
     private final long id;
     private final String name;
     private final long incarnation;
-    private final ChannelRuns runs;
-    private final StoreTotals storeTotals;
+    private final ChannelMessages messages;
     private final Charge charge;
     private final TreeSet<Consumer> consumers = new TreeSet<>(Consumer.ORDER);
 
@@ -49,22 +46,11 @@ public final class Channel extends StoredRow {
     /** The members of all consumers. */
     private final TreeMap<Long, Subscription> subscriptions = new TreeMap<>();
 
-    private long first = 1;
-    private long last;
-    private long bytes;
+    private @Nullable Stream stream;
 
     /** The last message that a leader can have delivered: later ones were stored while no leader had taken over. */
     private long deliverable;
 
-    private long lastTimestampNanos;
-
-    /** Chained fingerprint of all runs since the chains began, including runs that were deleted since. */
-    private long chain;
-
-    /** Timestamp of the message at {@code first}; a cache that is filled when needed. */
-    private long firstTimestampNanos = UNKNOWN;
-
-    private long firstDrained = 1;
     private ImportedProto restored = ImportedProto.getDefaultInstance();
 
     /** The configured limits, overridden by those that an administrator has set. */
@@ -81,7 +67,7 @@ public final class Channel extends StoredRow {
     /** Number of online subscriptions. */
     private int online;
 
-    Channel(
+    public Channel(
             ChangeLog changeLog,
             RunIndex stored,
             StoreTotals storeTotals,
@@ -93,25 +79,36 @@ public final class Channel extends StoredRow {
         this.id = id;
         this.name = name;
         this.incarnation = incarnation;
-        this.storeTotals = storeTotals;
-        runs = new ChannelRuns(changeLog, stored, id);
+        messages = new ChannelMessages(this, id, new ChannelRuns(changeLog, stored, id), storeTotals);
         charge = budget().newCharge(creator);
         charge.set(MemoryCost.ofChannel(name, creator.user()));
     }
 
-    void restore(ChannelRecord stored) {
-        first = stored.getFirstSequence();
-        last = stored.getLastSequence();
-        bytes = stored.getBytes();
-        lastTimestampNanos = stored.getLastTimestampNanos();
+    public void restore(ChannelRecord stored) {
+        messages.restore(stored);
         activeNanos = stored.getActiveNanos();
         limited = stored.getLimited();
-        chain = stored.getChain();
-        deliverable = last - stored.getUndelivered();
+        deliverable = last() - stored.getUndelivered();
         restored = stored.getRestored();
         ownLimits = stored.getOwnLimits();
-        firstDrained = first;
-        storeTotals.add(last - first + 1, bytes);
+    }
+
+    /** The part that only JetStream has; null for a channel of NATS Streaming. */
+    public @Nullable Stream stream() {
+        return stream;
+    }
+
+    public void attach(Stream newStream) {
+        stream = newStream;
+    }
+
+    /** Who has created this channel, and is charged for its memory. */
+    public Owner owner() {
+        return charge.owner();
+    }
+
+    public ChannelMessages messages() {
+        return messages;
     }
 
     public long id() {
@@ -123,11 +120,11 @@ public final class Channel extends StoredRow {
     }
 
     public long first() {
-        return first;
+        return messages.first();
     }
 
     public long last() {
-        return last;
+        return messages.last();
     }
 
     long deliverable() {
@@ -135,19 +132,19 @@ public final class Channel extends StoredRow {
     }
 
     /** Records that a leader may deliver all messages that are stored now. */
-    void markAllDeliverable() {
-        if (deliverable < last) {
-            deliverable = last;
+    public void markAllDeliverable() {
+        if (deliverable < last()) {
+            deliverable = last();
             changed();
         }
     }
 
     public long bytes() {
-        return bytes;
+        return messages.bytes();
     }
 
     public long lastTimestampNanos() {
-        return lastTimestampNanos;
+        return messages.lastTimestampNanos();
     }
 
     // Limits and idleness
@@ -211,17 +208,6 @@ public final class Channel extends StoredRow {
         return online == 0;
     }
 
-    public void beginChain() {
-        chain = 0;
-        changed();
-    }
-
-    /** Deletes all messages and consumers, as part of deleting the channel. */
-    void clear() {
-        storeTotals.add(first - last - 1, -bytes);
-        runs.onTrimmed(last + 1);
-    }
-
     // Messages
 
     /** Stores a run. */
@@ -232,18 +218,10 @@ public final class Channel extends StoredRow {
     }
 
     /** Stores a run, and leaves it to the caller to enforce the limits and to notify the leader. */
-    void store(int count, long timestampNanos, ByteString records, EffectCollector out) {
-        int size = runs.append(last + 1, count, timestampNanos, records);
-        chain = fingerprint().next(chain, last + 1, count, timestampNanos, records);
-        if (first > last) {
-            firstTimestampNanos = timestampNanos;
-        }
-        last += count;
-        bytes += size;
-        storeTotals.add(count, size);
-        lastTimestampNanos = timestampNanos;
-        if (out.isDelivering()) {
-            deliverable = last;
+    public void store(int count, long timestampNanos, ByteString records, EffectCollector out) {
+ messages.append(count, timestampNanos, records);
+if (out.isDelivering()) {
+            deliverable = last();
         }
         touch(out.activeNanos());
     }
@@ -254,13 +232,13 @@ public final class Channel extends StoredRow {
     }
 
     void restoredUntil(long timestampNanos) {
-        restored = restored.toBuilder().setUntil(last).setNanos(timestampNanos).build();
+        restored = restored.toBuilder().setUntil(last()).setNanos(timestampNanos).build();
         changed();
     }
 
     /** Whether the channel was imported, and no client has published or subscribed to it yet. */
     boolean awaitsClients() {
-        return restored.getUntil() > 0 && restored.getUntil() == last && !restored.getUsed();
+        return restored.getUntil() > 0 && restored.getUntil() == last() && !restored.getUsed();
     }
 
     /** A client subscribes. */
@@ -272,17 +250,12 @@ public final class Channel extends StoredRow {
     }
 
     /** Sets the next sequence of an empty channel. An imported channel need not start at 1. */
-    void beginAt(long sequence) {
-        if (first <= last || sequence < first) {
-            throw new IllegalStateException("channel " + name + " has begun already, and is at " + last);
-        }
-        first = sequence;
-        last = sequence - 1;
-        deliverable = last;
-        changed();
-    }
+    public void beginAt(long sequence) {
+ messages.beginAt(sequence);
+ deliverable = last();
+ }
 
-    /** Deletes messages beyond the limits. Returns false if the rest is left to the next tick. */
+/** Deletes messages beyond the limits. Returns false if the rest is left to the next tick. */
     public boolean enforce(EffectCollector out) {
         boolean isFinished = enforce(RUNS_DROPPED_MAX, out) > 0;
         if (!isFinished) {
@@ -298,12 +271,12 @@ public final class Channel extends StoredRow {
      * @return how many runs may still be deleted afterwards; 0 if the budget was used up
      */
     int enforce(int runs, EffectCollector out) {
-        if (first > last || !limits.limitMessages()) {
+        if (first() > last() || !limits.limitMessages()) {
             return runs;
         }
-        long firstBefore = first;
+        long firstBefore = first();
         int left = enforceLimits(runs, out);
-        if (first > firstBefore) {
+        if (first() > firstBefore) {
             out.onMemberChanged(this);
         }
         return left;
@@ -312,19 +285,19 @@ public final class Channel extends StoredRow {
     private int enforceLimits(int runs, EffectCollector out) {
         long oldest = out.timeNanos() - limits.maxAgeNanos();
         int left = runs;
-        if (limits.maxAgeNanos() > 0 && firstTimestamp() <= oldest) {
-            left = dropBelow(firstSince(oldest + 1), left);
+        if (limits.maxAgeNanos() > 0 && messages.firstTimestampNanos() <= oldest) {
+            left = messages.dropBelow(firstSince(oldest + 1), left);
         }
-        long before = first;
+        long before = first();
         if (limits.maxMessages() > 0) {
-            left = dropBelow(last - limits.maxMessages() + 1, left);
+            left = messages.dropBelow(last() - limits.maxMessages() + 1, left);
         }
-        if (limits.maxBytes() > 0 && bytes > limits.maxBytes()) {
-            left = dropBytes(bytes - limits.maxBytes(), left);
+        if (limits.maxBytes() > 0 && bytes() > limits.maxBytes()) {
+            left = messages.dropBytes(bytes() - limits.maxBytes(), left);
         }
-        if (first > before && !limited) {
+        if (first() > before && !limited) {
             limited = true;
-            out.add(new LimitsReached(name, last - first + 1, limits.maxMessages(), bytes, limits.maxBytes()));
+            out.add(new LimitsReached(name, last() - first() + 1, limits.maxMessages(), bytes(), limits.maxBytes()));
         }
         return left;
     }
@@ -336,74 +309,23 @@ public final class Channel extends StoredRow {
      * @param ageNanos only messages that are at least this old
      */
     public long lastToPurge(long wanted, long ageNanos, EffectCollector out) {
-        long end = wanted == 0 ? last : Math.min(wanted, last);
+        long end = wanted == 0 ? last() : Math.min(wanted, last());
         return ageNanos == 0 ? end : Math.min(end, firstSince(out.timeNanos() - ageNanos + 1) - 1);
     }
 
     /** Deletes messages up to this one, or as many of them as one entry may. */
     public void purge(long end, EffectCollector out) {
-        if (dropBelow(end + 1, RUNS_DROPPED_MAX) < RUNS_DROPPED_MAX) {
+        if (messages.dropBelow(end + 1, RUNS_DROPPED_MAX) < RUNS_DROPPED_MAX) {
             out.onMemberChanged(this);
         }
     }
 
-    private int dropBelow(long keepFrom, int runsMax) {
-        int left = runsMax;
-        while (first < keepFrom && first <= last && left > 0) {
-            left--;
-            Run run = runs.runContaining(first);
-            long next = Math.min(keepFrom, run.last() + 1);
-            long dropped = run.bytesBefore(next) - run.bytesBefore(first);
-            bytes -= dropped;
-            storeTotals.add(first - next, -dropped);
-            first = next;
-            firstTimestampNanos = next <= run.last() ? run.timestampNanos() : UNKNOWN;
-            runs.onTrimmed(first);
-            changed();
-        }
-        return left;
-    }
-
-    private int dropBytes(long excess, int runsMax) {
-        long left = excess;
-        long keepFrom = first;
-        int runsLeft = runsMax;
-        while (left > 0 && keepFrom < last && runsLeft > 0) {
-            runsLeft--;
-            Run run = runs.runContaining(keepFrom);
-            long used = run.bytesBefore(keepFrom);
-            if (run.bytes() - used <= left && run.last() < last) {
-                left -= run.bytes() - used;
-                keepFrom = run.last() + 1;
-            } else {
-                keepFrom = Math.min(last, run.firstAfterBytes(used + left));
-                left = 0;
-            }
-        }
-        return dropBelow(keepFrom, runsMax);
-    }
-
-    private long firstTimestamp() {
-        if (firstTimestampNanos == UNKNOWN) {
-            firstTimestampNanos = runs.runContaining(first).timestampNanos();
-        }
-        return firstTimestampNanos;
-    }
-
     /** The first stored message with this timestamp or a later one; last + 1 if there is none. */
     long firstSince(long timestampNanos) {
-        if (first > last || timestampNanos > lastTimestampNanos) {
-            return last + 1;
-        }
-        Run run = runs.firstSince(first, timestampNanos);
-        if (run == null) {
-            throw new IllegalStateException("channel " + name + ": nothing since " + timestampNanos
-                    + ", but the last message is of " + lastTimestampNanos);
-        }
-        return Math.max(first, run.first());
-    }
+ return messages.firstSince(timestampNanos);
+ }
 
-    // Readers
+// Readers
 
     /** All subscriptions, offline durables included, the oldest first. */
     public Collection<Subscription> subscriptions() {
@@ -453,15 +375,10 @@ public final class Channel extends StoredRow {
 
     @Override
     protected void drainTrims(List<Changes.Trim> trims) {
-        if (isDeleted()) {
-            trims.add(new Changes.Trim(id, Long.MAX_VALUE));
-        } else if (first > firstDrained) {
-            trims.add(new Changes.Trim(id, first));
-            firstDrained = first;
-        }
-    }
+        messages.drainTrims(trims);
+ }
 
-    @Override
+@Override
     protected Changes.Table table() {
         return Changes.Table.CHANNELS;
     }
@@ -473,25 +390,24 @@ public final class Channel extends StoredRow {
 
     @Override
     protected ByteString value() {
-        ChannelRecord.Builder row = ChannelRecord.newBuilder()
-                .setName(name)
-                .setFirstSequence(first)
-                .setLastSequence(last)
-                .setBytes(bytes)
+        ChannelRecord.Builder row = messages.toRecord().setName(name)
                 .setIncarnation(incarnation)
-                .setLastTimestampNanos(lastTimestampNanos)
+                
                 .setActiveNanos(activeNanos)
                 .setLimited(limited)
-                .setChain(chain)
+                
                 .setUser(charge.owner().user())
                 .setSource(charge.owner().source())
-                .setUndelivered(last - deliverable);
+                .setUndelivered(last() - deliverable);
         if (restored.getUntil() > 0) {
             row.setRestored(restored);
         }
         if (!ownLimits.equals(OwnLimitsProto.getDefaultInstance())) {
             row.setOwnLimits(ownLimits);
         }
-        return row.build().toByteString();
+        if (stream != null) {
+ row.setStream(stream.toRow());
+ }
+ return row.build().toByteString();
     }
 }

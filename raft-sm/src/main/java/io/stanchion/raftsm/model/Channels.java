@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
@@ -78,6 +79,19 @@ public final class Channels {
         long maxChannels = settings.maxChannels();
         boolean isFull = maxChannels > 0 && counts.getOrDefault(wanted.account(), 0) >= maxChannels;
         return isFull ? Refusals.of(Refusal.Code.TOO_MANY_CHANNELS) : null;
+    }
+
+    /** See {@link MachineState#enforceLimits(Collection, EffectCollector)}. */
+    static boolean enforceLimits(Collection<Channel> limited, EffectCollector out) {
+        int runs = Channel.RUNS_DROPPED_MAX;
+        for (Channel channel : limited) {
+            runs = channel.enforce(runs, out);
+            if (runs == 0) {
+                out.add(new TrimUnfinished());
+                return false;
+            }
+        }
+        return true;
     }
 
     private static String shortened(String name) {

@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.raftsm.model.stream.Streams;
 
 import io.stanchion.raftsm.model.ReplicaEvent.DigestReported;
 import io.stanchion.raftsm.model.ReplicaEvent.DigestTaken;
@@ -15,14 +16,16 @@ public final class DigestComparison {
     private final ChangeLog changeLog;
     private final MachineHeader header;
     private final Channels channels;
+ private final Streams streams;
     private List<ReplicaEvent> observations = List.of();
     private long lastRound;
     private long changes;
 
-    DigestComparison(ChangeLog changeLog, MachineHeader header, Channels channels) {
+    DigestComparison(ChangeLog changeLog, MachineHeader header, Channels channels, Streams streams) {
         this.changeLog = changeLog;
         this.header = header;
         this.channels = channels;
+ this.streams = streams;
     }
 
     /**
@@ -48,7 +51,8 @@ public final class DigestComparison {
         if (header.digestsSince != index) {
             header.digestsSince = index;
             header.changed();
-            channels.all().forEach(Channel::beginChain);
+            channels.all().forEach(channel -> channel.messages().beginChain());
+ streams.all().forEach(stream -> stream.channel().messages().beginChain());
         }
     }
 

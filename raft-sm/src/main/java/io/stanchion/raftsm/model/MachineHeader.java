@@ -76,7 +76,28 @@ final class MachineHeader extends StoredRow {
         raise(stored.getFeatureLevel(), stored.getFeatureVersion());
     }
 
-    void setClock(long nowNanos) {
+    /** See {@link MachineState#advanceClock}. */
+    long advanceClock(long term, long nanos) {
+        long now = Math.max(clockNanos, Math.min(nanos, CLOCK_MAX));
+        if (term != lastTerm) {
+            if (lastTerm == deliveringTerm) {
+                deliveredUntilNanos = clockNanos;
+            }
+            leaderlessNanos += lastTerm == 0 ? 0 : now - clockNanos;
+            lastTerm = term;
+            changed();
+        }
+        setClock(now);
+        return now;
+    }
+
+    /** An ID for a channel, for the chunks of a large message, or for a space of the index. */
+    long newChannelId() {
+        changed();
+        return nextChannel++;
+    }
+
+    private void setClock(long nowNanos) {
         if (nowNanos != clockNanos) {
             origin = clockNanos == 0 ? new LogOrigin(nowNanos, origin.restoredNanos()) : origin;
             clockNanos = nowNanos;

@@ -1,4 +1,8 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.raftsm.model.stream.Streams;
+import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.row.StoreTotals;
+import io.stanchion.raftsm.model.index.IndexStore;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
@@ -43,19 +47,26 @@ import org.jspecify.annotations.Nullable;
  * like one that never stopped.
  */
 public final class MachineState {
-    private final ChangeLog changeLog = new ChangeLog();
+    private final ChangeLog changeLog;
     private final RunIndex runs;
-    private final MachineHeader header = new MachineHeader(changeLog);
+    private final MachineHeader header;
     private final Channels channels = new Channels();
     private final StoreTotals storeTotals = new StoreTotals();
     private final Sessions sessions = new Sessions();
-    private final InactivityTimers inactivityTimers = new InactivityTimers(header);
-    private final Subscriptions subscriptions = new Subscriptions(changeLog, header, inactivityTimers);
+    private final InactivityTimers inactivityTimers;
+    private final Subscriptions subscriptions;
+ private final Streams streams;
     private final TreeMap<String, ProducerState> gateways = new TreeMap<>();
-    private final DigestComparison comparison = new DigestComparison(changeLog, header, channels);
+    private final DigestComparison comparison;
 
-    MachineState(RunIndex runs) {
+    MachineState(RunIndex runs, IndexStore index) {
         this.runs = runs;
+        changeLog = new ChangeLog(index);
+        header = new MachineHeader(changeLog);
+        inactivityTimers = new InactivityTimers(header);
+        subscriptions = new Subscriptions(changeLog, header, inactivityTimers);
+        streams = new Streams(changeLog, runs, header::newChannelId);
+        comparison = new DigestComparison(changeLog, header, channels, streams);
         header.count(); // has a row even if nothing was ever changed
     }
 
@@ -66,8 +77,8 @@ public final class MachineState {
      * @throws IllegalStateException if the rows do not fit together: all nodes may have such rows, so this does not
      *     indicate a corrupt disk
      */
-    public static MachineState restore(RunIndex runs, Iterable<Changes.Row> rows) {
-        return new StateLoader(runs, rows).load();
+    public static MachineState restore(RunIndex runs, IndexStore index, Iterable<Changes.Row> rows) {
+        return new StateLoader(runs, index, rows).load();
     }
 
     /**
@@ -107,37 +118,15 @@ public final class MachineState {
 
     /** Computes the digest from all rows. Slow; used to check {@link DigestComparison#digest}, which is updated with each change. */
     public Digest digest() {
-        RollingDigest all = new RollingDigest(new Fingerprint());
-        stored().forEach(part -> all.replace(part.comparableRow(), 0));
-        return new Digest(Digest.VERSION, header.digestsSince, all.tables());
-    }
+        return StateRows.digestOf(this);
+ }
 
-    /** All rows of the present state. */
+/** All rows of the present state. */
     public List<Changes.Row> rows() {
-        return stored().stream().map(StoredRow::row).toList();
+        return StateRows.of(this).stream().map(StoredRow::row).toList();
     }
 
-    private List<StoredRow> stored() {
-        List<StoredRow> all = new ArrayList<>();
-        all.add(header);
-        for (Channel channel : channels.all()) {
-            all.add(channel);
-            all.addAll(channel.subscriptions());
-            channel.subscriptions().forEach(member -> all.addAll(member.pendingBlocks()));
-            channel.consumers().stream().filter(StoredRow::hasRow).forEach(all::add);
-        }
-        all.addAll(sessions.all());
-        all.addAll(gateways.values());
-        all.addAll(largeMessages().all());
-        return all;
-    }
-
-    /** Computes the digest after a restore from what was read, so that changes on the disk are noticed. */
-    void count() {
-        stored().forEach(StoredRow::count);
-    }
-
-    /** Cheap: the totals are updated with each change. */
+    /** The totals of NATS Streaming. Cheap: they are updated with each change. */
     public MachineTotals totals() {
         return new MachineTotals(
                 sessions.size(),
@@ -150,25 +139,16 @@ public final class MachineState {
     // The log
 
     /**
-     * Advances the log's clock, which never goes back, and returns its time. Times are Unix nanoseconds.
+     * Begins an entry. Advances the log's clock, which never goes back, and returns its time. Times are Unix nanoseconds.
      *
      * @param term term of the entry. The time between two terms does not count as inactivity of a channel
      */
     public long advanceClock(long term, long nanos) {
-        long now = Math.max(header.clockNanos, Math.min(nanos, MachineHeader.CLOCK_MAX));
-        if (term != header.lastTerm) {
-            if (header.lastTerm == header.deliveringTerm) {
-                header.deliveredUntilNanos = header.clockNanos;
-            }
-            header.leaderlessNanos += header.lastTerm == 0 ? 0 : now - header.clockNanos;
-            header.lastTerm = term;
-            header.changed();
-        }
-        header.setClock(now);
-        return now;
-    }
+        streams.beginEntry();
+ return header.advanceClock(term, nanos);
+ }
 
-    public long clockNanos() {
+public long clockNanos() {
         return header.clockNanos;
     }
 
@@ -262,9 +242,9 @@ public final class MachineState {
         return header.patternLimits.over(header.settings, channel);
     }
 
-    /** Deletes messages beyond the limits in all channels. Returns whether nothing is left. */
+    /** Deletes messages beyond the limits in all channels and streams. Returns whether nothing is left. */
     public boolean enforceLimits(EffectCollector out) {
-        return enforceLimits(channels.all(), out);
+        return enforceLimits(channels.all(), out) && streams.enforceLimits(out);
     }
 
     /**
@@ -272,18 +252,10 @@ public final class MachineState {
      * everything. Returns whether nothing is left.
      */
     public boolean enforceLimits(Collection<Channel> limited, EffectCollector out) {
-        int runs = Channel.RUNS_DROPPED_MAX;
-        for (Channel channel : limited) {
-            runs = channel.enforce(runs, out);
-            if (runs == 0) {
-                out.add(new TrimUnfinished());
-                return false;
-            }
-        }
-        return true;
-    }
+        return Channels.enforceLimits(limited, out);
+ }
 
-    /** Lets the leader of this term deliver, and returns effects with all the state that it needs. */
+/** Lets the leader of this term deliver, and returns effects with all the state that it needs. */
     public EffectCollector beginTerm(long term, long timeNanos) {
         boolean isRepeated = header.deliveringTerm == term;
         header.deliveringTerm = term;
@@ -300,7 +272,8 @@ public final class MachineState {
             channel.markAllDeliverable();
             inactivityTimers.arm(channel, out);
         }
-        if (header.patternLimits.includeAge() || channels.all().stream().anyMatch(Channel::hasOwnAgeLimit)) {
+        streams.beginTerm(out);
+ if (header.patternLimits.includeAge() || channels.all().stream().anyMatch(Channel::hasOwnAgeLimit)) {
             out.add(new MessagesExpire());
         }
         return out;
@@ -406,8 +379,7 @@ public final class MachineState {
         if (known != null) {
             return known;
         }
-        Channel created = new Channel(changeLog, runs, storeTotals, header.nextChannel++, name, creator, logIndex);
-        header.changed();
+        Channel created = new Channel(changeLog, runs, storeTotals, header.newChannelId(), name, creator, logIndex);
         created.limit(limitsOf(name));
         created.touch(out.activeNanos());
         channels.add(created);
@@ -422,8 +394,7 @@ public final class MachineState {
 
     /** An ID for chunks, which the store keeps like the messages of a channel. */
     public long newDataId() {
-        header.changed();
-        return header.nextChannel++;
+        return header.newChannelId();
     }
 
     public InactivityTimers inactivityTimers() {
@@ -432,15 +403,36 @@ public final class MachineState {
 
     /** Deletes a channel with its messages and subscriptions. */
     public void deleteChannel(Channel channel, EffectCollector out) {
-        List.copyOf(channel.consumers()).forEach(subscriptions::remove);
-        channel.clear();
-        channel.delete();
-        channels.remove(channel);
+        delete(channel);
+ channels.remove(channel);
         out.add(new ChannelDeleted(channel.name(), channel.id()));
     }
 
+    public void deleteStream(Stream stream, EffectCollector out) {
+        stream.consumers().onDeleted(out);
+        delete(stream.channel());
+        streams.remove(stream);
+    }
+
+    private void delete(Channel channel) {
+        List.copyOf(channel.consumers()).forEach(subscriptions::remove);
+        channel.messages().clear();
+        channel.delete();
+    }
+
+    /** The channels of NATS Streaming. */
     public Collection<Channel> channels() {
         return channels.all();
+    }
+
+    public Streams streams() {
+        return streams;
+    }
+
+    /** A channel of NATS Streaming, or that of a stream. */
+    public @Nullable Channel channelById(long id) {
+        Stream stream = streams.byId(id);
+        return stream == null ? channels.byId(id) : stream.channel();
     }
 
     // Subscriptions
@@ -493,7 +485,11 @@ public final class MachineState {
         return sessions;
     }
 
-    void restored(String gateway, GatewayRecord stored) {
+    Collection<ProducerState> producerStates() {
+ return gateways.values();
+ }
+
+ void restored(String gateway, GatewayRecord stored) {
         gateways.put(gateway, new ProducerState(changeLog, gateway, stored));
     }
 }

@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.model;
+import org.jspecify.annotations.Nullable;
+import io.stanchion.proto.jetstream.StreamConfig;
 
 import io.stanchion.raftsm.model.row.Digest;
 import java.util.List;
@@ -7,6 +9,13 @@ import java.util.List;
 public sealed interface ReplicaEvent {
     /** The machine was read from its database. */
     record Opened() implements ReplicaEvent {}
+
+    /**
+     * A stream was created, updated or deleted.
+     *
+     * @param config null if it was deleted
+     */
+    record StreamChanged(String account, String name, long id, @Nullable StreamConfig config) implements ReplicaEvent {}
 
     /**
      * This replica has applied the entry at which all replicas are compared.

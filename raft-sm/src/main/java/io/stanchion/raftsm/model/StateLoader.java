@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.raftsm.model.row.StoredRow;
+import io.stanchion.raftsm.model.index.IndexStore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -37,8 +39,8 @@ final class StateLoader {
     private final TreeMap<Long, Channel> channelOf = new TreeMap<>();
     private final TreeMap<Long, Long> channelIds = new TreeMap<>();
 
-    StateLoader(RunIndex runs, Iterable<Changes.Row> rows) {
-        state = new MachineState(runs);
+    StateLoader(RunIndex runs, IndexStore index, Iterable<Changes.Row> rows) {
+        state = new MachineState(runs, index);
         this.rows = rows;
     }
 
@@ -69,7 +71,7 @@ final class StateLoader {
         }
         state.restoreLimits();
         channelIds.forEach((id, channelId) ->
-                channelOf.put(id, existing(state.channelTable().byId(channelId), "channel of", id)));
+                channelOf.put(id, existing(state.channelById(channelId), "channel of", id)));
         Map<Long, Consumer> consumers = restoreConsumers();
         Map<Long, Subscription> restored = restoreSubscriptions(consumers);
         groups.forEach((id, stored) -> {
@@ -79,7 +81,7 @@ final class StateLoader {
             }
         });
         pendingBlocks.keySet().forEach(id -> existing(restored.get(id), "subscription", id));
-        state.count();
+        StateRows.of(state).forEach(StoredRow::count); // from what was read, so that changes on the disk are noticed
         return state;
     }
 
@@ -101,6 +103,10 @@ final class StateLoader {
     }
 
     private void readChannel(long id, ChannelRecord stored) {
+ if (stored.hasStream()) {
+ state.streams().restore(id, stored);
+ return;
+ }
         Owner creator = Owner.of(stored.getName(), stored.getUser(), stored.getSource());
         Channel channel = new Channel(
                 state.changeLog(),

@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.ratis;
+import io.stanchion.raftsm.store.stream.StreamReader;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -41,10 +43,10 @@ final class Replica {
     private final LogRetention retention;
     private final Runnable snapshotDue;
 
-    /** Held while an entry changes the model. Fair, so that readers are not starved by a continuous stream of entries. */
-    private final Lock changing = new ReentrantLock(true);
+    /** Held while an entry changes the model. */
+ private final Lock changing;
 
-    private final ChangeFeed feed;
+private final ChangeFeed feed;
 
     private volatile MachineTotals totals;
     private volatile long clockNanos;
@@ -76,6 +78,7 @@ final class Replica {
                 failure -> onWriteFailure(setup.role(), isStopping.getAsBoolean(), failure));
         store.runs().keepForDelivery(mayDeliver);
         state = store.machine();
+ changing = store.changing();
         feed = new ChangeFeed(state, changing, position().index());
         totals = state.totals();
         clockNanos = state.clockNanos();
@@ -102,7 +105,7 @@ final class Replica {
 
     /** @param content of the entry, unencrypted */
     Applied apply(LogEntryProto entry, ByteString content) {
-        BatchApplier.Result result = change(entry.getTerm(), entry.getIndex(), parse(content));
+        BatchApplier.Result result = change(entry.getTerm(), entry.getIndex(), parse(content), content.size());
         store.applied(state, new LogPosition(entry.getTerm(), entry.getIndex()), content.size());
         feed.onReadable(entry.getIndex());
         totals = state.totals();
@@ -111,14 +114,22 @@ final class Replica {
         importPhase = state.importPhase();
         count(entry.getIndex(), content.size());
         changes = state.comparison().changes();
-        return new Applied(result.reply(), result.effects(), state.comparison().drain());
+        return new Applied(result.reply(), result.effects(), drainEvents());
     }
 
-    private BatchApplier.Result change(long term, long index, Batch batch) {
+    private List<ReplicaEvent> drainEvents() {
+        List<ReplicaEvent> ofDigests = state.comparison().drain();
+        List<ReplicaEvent> ofStreams = state.streams().drainEvents();
+        return ofStreams.isEmpty() ? ofDigests : Stream.concat(ofStreams.stream(), ofDigests.stream()).toList();
+    }
+
+    private BatchApplier.Result change(long term, long index, Batch batch, int bytes) {
         changing.lock();
         try {
             feed.onChanged(index);
-            return BatchApplier.apply(term, index, batch, state);
+            BatchApplier.Result result = BatchApplier.apply(term, index, batch, state);
+ store.takeRuns(state, bytes);
+ return result;
         } finally {
             changing.unlock();
         }
@@ -199,7 +210,7 @@ final class Replica {
      * @param followers the last index that each follower has confirmed
      */
     long releaseLog(Supplier<long[]> followers) {
-        long index = retention.release(store.oldestOpenCheckpoint(), followers, totals.bytes());
+        long index = retention.release(store.oldestOpenCheckpoint(), followers, Store.storedBytes(state));
         if (index > store.position().index()) {
             throw new IllegalStateException(
                     "the log must not be cut at " + index + ": the database is at " + store.position());
@@ -243,7 +254,11 @@ final class Replica {
         return feed;
     }
 
-    RunStore runs() {
+    StreamReader streams() {
+ return store.streams();
+ }
+
+ RunStore runs() {
         return store.runs();
     }
 

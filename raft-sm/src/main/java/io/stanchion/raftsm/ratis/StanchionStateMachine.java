@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.ratis;
+import io.stanchion.raftsm.store.stream.StreamReader;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -426,7 +427,12 @@ public final class StanchionStateMachine extends BaseStateMachine {
         return new ReplicaMessages(() -> running().runs());
     }
 
-    /** The changes of the database that is open now. A leader keeps its database for the whole term. */
+    /** The streams of the database that is open now. */
+ public StreamReader streams() {
+ return running().streams();
+ }
+
+ /** The changes of the database that is open now. A leader keeps its database for the whole term. */
     public ChangeFeed feed() {
         return running().feed();
     }

@@ -1,4 +1,9 @@
 package io.stanchion.raftsm.store;
+import io.stanchion.raftsm.store.codec.RunValue;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import io.stanchion.raftsm.model.index.Index;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.model.row.Changes;
@@ -11,13 +16,18 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /** The changes of one or more consecutive entries, with the position of the last one. Written atomically. */
-record ApplyBatch(List<PutRun> runs, List<Changes.Trim> trims, List<Changes.Row> rows, LogPosition position) {
+record ApplyBatch(List<PutRun> runs, List<Changes.Holes> holes, List<Changes.Trim> trims, List<Changes.Row> rows, Index.Writes index, LogPosition position) {
+    /** A batch that does not concern streams. */
+    ApplyBatch(List<PutRun> runs, List<Changes.Trim> trims, List<Changes.Row> rows, LogPosition position) {
+        this(runs, List.of(), trims, rows, Index.Writes.NONE, position);
+    }
+
+    private record RunKey(long channelId, long first) {}
+
 
     /** Puts everything into a WriteBatch, in the order that the model asks for. */
     void writeTo(WriteBatch batch, Database database, Trimmer trimmer, RunBuffer buffer) throws RocksDBException {
-        for (PutRun run : runs) {
-            buffer.put(run, database, batch);
-        }
+        writeRuns(batch, database, buffer);
         for (Changes.Trim trim : trims) {
             trimmer.trim(trim, batch);
         }
@@ -31,7 +41,32 @@ record ApplyBatch(List<PutRun> runs, List<Changes.Trim> trims, List<Changes.Row>
                         database.family(row.table()), key, database.codec().value(row.table(), key, row.key(), value));
             }
         }
+        database.index().write(index, batch);
         batch.put(database.family(Changes.Table.META), TableKeys.POSITION, position(position));
+    }
+
+    /** A new run that has holes already is written without them. */
+    private void writeRuns(WriteBatch batch, Database database, RunBuffer buffer) throws RocksDBException {
+        Map<RunKey, BitSet> shrunk = new LinkedHashMap<>();
+        holes.forEach(run -> shrunk.put(new RunKey(run.channelId(), run.first()), run.kept()));
+        for (PutRun run : runs) {
+            BitSet kept = shrunk.isEmpty() ? null : shrunk.remove(new RunKey(run.channelId(), run.first()));
+            if (kept == null) {
+                buffer.put(run, database, batch);
+            } else if (!kept.isEmpty()) {
+                buffer.put(RunValue.keepOnly(run, kept), database, batch);
+            }
+        }
+        for (Map.Entry<RunKey, BitSet> written : shrunk.entrySet()) {
+            RunKey run = written.getKey();
+            byte[] key = TableKeys.run(run.channelId, run.first);
+            batch.delete(database.blobs(), key); // the rest may be too small for a blob
+            if (written.getValue().isEmpty()) {
+                batch.delete(database.messages(), key);
+            } else {
+                buffer.put(RunValue.keepOnly(database.readRun(run.channelId, run.first), written.getValue()), database, batch);
+            }
+        }
     }
 
     private static byte[] position(LogPosition position) {

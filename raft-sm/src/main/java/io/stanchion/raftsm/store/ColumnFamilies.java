@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.store;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Filter;
 
 import io.stanchion.raftsm.model.row.Changes;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +20,8 @@ import org.rocksdb.RocksDB;
 /**
  * The tables and how RocksDB is to keep them. Owns the native options, which must live as long as the database.
  *
- * <p>The order of the descriptors is that of {@link Changes.Table}, then the messages, then the blobs, then RocksDB's own default family,
- * which stays empty.
+ * <p>The order of the descriptors is that of {@link Changes.Table}, then the messages, then the blobs, then RocksDB's own default family.
+ * That one holds the index of streams: every database has it, so a version without JetStream and this one can open each other's databases.
  *
  * <p>The messages table has a key for each run. The value is the run if it is small, and otherwise a reference to the same key in the
  * table of blobs. That table keeps its values in blob files, which compactions do not rewrite.
@@ -33,14 +35,22 @@ final class ColumnFamilies implements AutoCloseable {
 
     private static final int BLOCK_BYTES = 16 << 10;
 
+ /** The index is read one row at a time. */
+ private static final int INDEX_BLOCK_BYTES = 4 << 10;
+
+ /** One lookup in a hundred reads a block for a key that a table does not have. */
+ private static final int BLOOM_BITS_PER_KEY = 10;
+
     private final DBOptions options;
     private final Cache blockCache;
+ private final Filter bloomFilter;
     private final List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
 
     ColumnFamilies(StoreSettings settings) {
         NativeLibrary.load();
         blockCache = new LRUCache(settings.blockCacheBytes());
-        options = new DBOptions()
+        bloomFilter = new BloomFilter(BLOOM_BITS_PER_KEY);
+ options = new DBOptions()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 // Without it, and with the WAL off, a crash may bring back messages without the position, or the
@@ -67,7 +77,11 @@ final class ColumnFamilies implements AutoCloseable {
                 // A flush adds few keys, but of all channels. Each compaction of level 0 rewrites the whole next level.
                 .setTargetFileSizeBase(4 << 20)
                 .setMaxBytesForLevelBase(8 << 20);
-        add(RocksDB.DEFAULT_COLUMN_FAMILY, 1 << 20);
+        add(RocksDB.DEFAULT_COLUMN_FAMILY, settings.memtableBytes() / 2)
+                .setTableFormatConfig(new BlockBasedTableConfig()
+                        .setBlockSize(INDEX_BLOCK_BYTES)
+                        .setBlockCache(blockCache)
+                        .setFilterPolicy(bloomFilter));
     }
 
     private ColumnFamilyOptions add(byte[] name, long memtableBytes) {
@@ -97,5 +111,6 @@ final class ColumnFamilies implements AutoCloseable {
         descriptors.forEach(descriptor -> descriptor.getOptions().close());
         options.close();
         blockCache.close();
+ bloomFilter.close();
     }
 }

@@ -1,4 +1,7 @@
 package io.stanchion.raftsm.store;
+import io.stanchion.raftsm.store.codec.CorruptMessageException;
+import io.stanchion.raftsm.store.codec.RunReference;
+import io.stanchion.raftsm.store.stream.IndexTable;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -57,6 +60,7 @@ final class Database implements AutoCloseable {
     private final Map<Changes.Table, ColumnFamilyHandle> tables = new EnumMap<>(Changes.Table.class);
     private final ColumnFamilyHandle messages;
     private final ColumnFamilyHandle blobs;
+ private final IndexTable index;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReentrantReadWriteLock lifetime = new ReentrantReadWriteLock();
     private boolean closed;
@@ -78,6 +82,7 @@ final class Database implements AutoCloseable {
         }
         messages = handles.get(tables.size());
         blobs = handles.get(tables.size() + 1);
+ index = new IndexTable(rocks, handles.get(tables.size() + 2), codec, this::use);
     }
 
     /**
@@ -304,7 +309,34 @@ final class Database implements AutoCloseable {
 
     /** A cursor over one channel's runs; {@link #use} the database as long as it is open. */
     RunCursor cursor(long channelId, long readaheadBytes) {
-        return new RunCursor(rocks, messages, blobs, codec, channelId, readaheadBytes);
+        return new RunCursor(rocks, messages, blobs, codec, channelId, readaheadBytes, null);
+    }
+
+    /** As {@link #cursor}, for runs that may be rewritten meanwhile: it sees both tables at the same moment. */
+    RunCursor consistentCursor(long channelId, long readaheadBytes) {
+        return new RunCursor(rocks, messages, blobs, codec, channelId, readaheadBytes, rocks.getSnapshot());
+    }
+
+    /** Reads a run that must be written. Only for the writer, because nobody else changes both tables meanwhile. */
+    Changes.PutRun readRun(long channelId, long first) throws RocksDBException {
+        byte[] key = TableKeys.run(channelId, first);
+        Lock lock = use();
+        try {
+            byte[] value = rocks.get(messages, key);
+            if (value != null && value.length == RunReference.LENGTH) {
+                value = rocks.get(blobs, key);
+            }
+            if (value == null) {
+                throw new CorruptMessageException("the run of channel " + channelId + " at " + first + " is missing");
+            }
+            return codec.read(channelId, first, value);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    IndexTable index() {
+        return index;
     }
 
     /** An iterator over the blobs of all channels; {@link #use} the database as long as it is open. */

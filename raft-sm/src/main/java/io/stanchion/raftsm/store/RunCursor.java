@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.store;
+import org.rocksdb.Snapshot;
 
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
@@ -25,18 +26,21 @@ final class RunCursor implements AutoCloseable {
     private final Slice end;
     private final ReadOptions options;
     private final RocksIterator runs;
+ private final @Nullable Snapshot snapshot;
     private final byte[] header = new byte[RunValue.HEADER_LENGTH];
 
     /** Created for the first blob that is read. Each move of it reads a blob from disk. */
     private @Nullable RocksIterator blobs;
 
-    RunCursor(
+    /** @param snapshot released when this cursor is closed */
+ RunCursor(
             RocksDB rocks,
             ColumnFamilyHandle messages,
             ColumnFamilyHandle blobFamily,
             StorageCodec codec,
             long channelId,
-            long readaheadBytes) {
+            long readaheadBytes, @Nullable Snapshot snapshot) {
+ this.snapshot = snapshot;
         this.rocks = rocks;
         this.blobFamily = blobFamily;
         this.codec = codec;
@@ -46,7 +50,7 @@ final class RunCursor implements AutoCloseable {
         options = new ReadOptions()
                 .setIterateLowerBound(start)
                 .setIterateUpperBound(end)
-                .setReadaheadSize(readaheadBytes);
+                .setSnapshot(snapshot).setReadaheadSize(readaheadBytes);
         runs = rocks.newIterator(messages, options);
     }
 
@@ -127,5 +131,8 @@ final class RunCursor implements AutoCloseable {
         options.close();
         start.close();
         end.close();
+ if (snapshot != null) {
+ rocks.releaseSnapshot(snapshot);
+ }
     }
 }

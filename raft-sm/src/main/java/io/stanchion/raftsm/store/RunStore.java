@@ -66,6 +66,11 @@ public final class RunStore implements RunIndex, MessageReader {
         channels.computeIfAbsent(run.channelId(), id -> new StoredChannel(1, 0)).add(run);
     }
 
+    /** Marks a channel whose runs may be deleted or rewritten after its first message. Then a missing run is no sign of corruption. */
+    void allowHoles(long channelId) {
+        channels.computeIfAbsent(channelId, id -> new StoredChannel(1, 0)).allowHoles();
+    }
+
     /** Hides all messages below the new first sequence. */
     void trim(Trim trim) {
         StoredChannel channel =
@@ -248,14 +253,24 @@ public final class RunStore implements RunIndex, MessageReader {
             }
             for (PutRun run : page(channel, channelId, next, end)) {
                 LargeRecord large = largeRecordOf(run);
-                if (large == null) {
-                    RunValue.forEach(run, next, end, sink);
-                } else {
+                if (large != null) {
                     readLarge(run, large, sink);
+                } else if (!channel.mayHaveHoles()) {
+                    RunValue.forEach(run, next, end, sink);
+                } else if (!isHole(run)) {
+                    RunValue.forEach(run, next, end, withoutRemoved(sink));
                 }
                 next = Math.max(next, StoredChannel.lastOf(run) + 1);
             }
         }
+    }
+
+    private static Sink withoutRemoved(Sink sink) {
+        return (sequence, timestampNanos, record) -> {
+            if (!RunValue.isRemoved(record)) {
+                sink.onMessage(sequence, timestampNanos, record);
+            }
+        };
     }
 
     /** A large message is always a run of its own. A chunk may begin with any bytes. */
@@ -296,8 +311,9 @@ public final class RunStore implements RunIndex, MessageReader {
     @Override
     public void preload(long channelId, long first, long last) {
         long known = lastInMemory(channelId, first, last);
-        if (known < last) {
-            writtenPage(channelId, known + 1, last).forEach(readCache::add);
+        StoredChannel channel = channels.get(channelId);
+        if (known < last && channel != null) {
+            writtenPage(channel, channelId, known + 1, last).forEach(readCache::add);
         }
     }
 
@@ -310,7 +326,7 @@ public final class RunStore implements RunIndex, MessageReader {
         if (known != null) {
             return List.of(known);
         }
-        List<PutRun> page = writtenPage(channelId, next, end);
+        List<PutRun> page = writtenPage(channel, channelId, next, end);
         if (!page.isEmpty() && StoredChannel.lastOf(page.get(page.size() - 1)) > end) {
             readCache.add(page.get(page.size() - 1));
         }
@@ -321,12 +337,15 @@ public final class RunStore implements RunIndex, MessageReader {
         return isMissing ? List.of() : page;
     }
 
-    private List<PutRun> writtenPage(long channelId, long next, long end) {
+    private List<PutRun> writtenPage(StoredChannel channel, long channelId, long next, long end) {
+        if (channel.mayHaveHoles()) {
+            return pageWithHoles(channelId, next, Math.min(Math.min(end, channel.last()), channel.recentAfter(next) - 1));
+        }
         List<PutRun> page = new ArrayList<>();
         long bytes = 0;
         long expected = next;
         Lock open = database.use();
-        try (RunCursor cursor = database.cursor(channelId, end - next > LONG_READ_MESSAGES ? READAHEAD_BYTES : 0)) {
+        try (RunCursor cursor = database.cursor(channelId, readaheadBytes(next, end))) {
             for (boolean more = cursor.seek(next);
                     more && expected <= end && bytes < PAGE_BYTES;
                     more = cursor.next()) {
@@ -342,5 +361,49 @@ public final class RunStore implements RunIndex, MessageReader {
         } finally {
             open.unlock();
         }
+    }
+
+    private static long readaheadBytes(long next, long end) {
+        return end - next > LONG_READ_MESSAGES ? READAHEAD_BYTES : 0;
+    }
+
+    /**
+     * Written runs from {@code next} on. A run without records stands for each hole, so that the page has no gap, and the cache can tell that
+     * a hole needs no read.
+     *
+     * @param end all runs up to this sequence are written
+     */
+    private List<PutRun> pageWithHoles(long channelId, long next, long end) {
+        List<PutRun> page = new ArrayList<>();
+        long bytes = 0;
+        long expected = next;
+        Lock open = database.use();
+        try (RunCursor cursor = database.consistentCursor(channelId, readaheadBytes(next, end))) {
+            boolean more = cursor.seek(next);
+            while (expected <= end && bytes < PAGE_BYTES) {
+                long holeEnd = more ? Math.min(end + 1, cursor.run().first()) : end + 1;
+                PutRun run = holeEnd > expected ? hole(channelId, expected, holeEnd) : cursor.read();
+                if (run == null) {
+                    throw new CorruptMessageException("the blob of message " + expected + " of channel " + channelId + " is missing");
+                }
+                page.add(run);
+                bytes += StoredChannel.bytesOf(run);
+                expected = StoredChannel.lastOf(run) + 1;
+                if (!isHole(run) && expected <= end) {
+                    more = cursor.next();
+                }
+            }
+            return page;
+        } finally {
+            open.unlock();
+        }
+    }
+
+    private static PutRun hole(long channelId, long first, long end) {
+        return new PutRun(channelId, first, (int) Math.min(Integer.MAX_VALUE, end - first), 0, ByteString.EMPTY);
+    }
+
+    private static boolean isHole(PutRun run) {
+        return run.records().isEmpty();
     }
 }

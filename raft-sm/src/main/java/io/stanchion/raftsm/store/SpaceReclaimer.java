@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.store;
+import java.util.List;
 
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
@@ -176,13 +177,15 @@ final class SpaceReclaimer implements AutoCloseable {
         collectGarbage();
     }
 
-    /** The table of blobs holds only keys, so it is cheap to rewrite. The messages table also holds small runs, and may be large. */
+    /** The table of blobs holds only keys, so it is cheap to rewrite. The messages table also holds small runs, and may be large; so may the index. */
     private void dropTrimmed(long trimmedBytes, long storedBytes) throws RocksDBException {
         writer.deleteTrimmed().join();
         database.compact(database.blobs(), compaction);
-        long tableBytes = database.tableBytes(database.messages());
-        if (tableBytes <= 2 * trimmedBytes && hasRoomToRewrite(Math.min(tableBytes, storedBytes))) {
-            database.compact(database.messages(), compaction);
+        for (ColumnFamilyHandle family : List.of(database.messages(), database.index().family())) {
+            long tableBytes = database.tableBytes(family);
+            if (tableBytes <= 2 * trimmedBytes && hasRoomToRewrite(Math.min(tableBytes, storedBytes))) {
+                database.compact(family, compaction);
+            }
         }
     }
 

@@ -1,4 +1,8 @@
 package io.stanchion.raftsm.store;
+import io.stanchion.raftsm.model.Channel;
+import io.stanchion.raftsm.store.stream.StreamReader;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -36,10 +40,17 @@ public final class Store implements AutoCloseable {
     /** How RocksDB's message ends if a blob file was lost while the database is open. */
     private static final String MISSING_BLOB_FILE = ".blob: No such file or directory";
 
+    /** The changes of the index that may wait for the writer, as a part of the limit for runs. */
+    private static final int INDEX_PART = 4;
+
+    /** Fair, so that readers are not starved by a continuous stream of entries. */
+    private final Lock changing = new ReentrantLock(true);
+
     private final Database database;
     private final RunStore runs;
     private final MachineState machine;
-    private final StoreWriter writer;
+    private final StreamReader streams;
+ private final StoreWriter writer;
     private final Checkpoints checkpoints;
     private final SpaceReclaimer reclaimer;
     private final long unwrittenBytesMax;
@@ -65,12 +76,13 @@ public final class Store implements AutoCloseable {
         position = database.position();
         runs = new RunStore(database, settings);
         machine = restore(database, runs);
-        checkpoints = new Checkpoints(directory.resolve("serve"));
+        streams = new StreamReader(machine, changing, database.index(), runs);
+ checkpoints = new Checkpoints(directory.resolve("serve"));
         unwrittenBytesMax = settings.unwrittenBytesMax();
         Trimmer trimmer = new Trimmer(database, runs, settings.trimMessages());
-        machine.channels().forEach(channel -> trimmer.restore(channel.id(), channel.first()));
+        channelsOf(machine).forEach(channel -> trimmer.restore(channel.id(), channel.first()));
         writer = new StoreWriter(database, runs, trimmer, position, onFault);
-        appendedBytes = machine.totals().bytes();
+        appendedBytes = storedBytes(machine);
         File disk = directory.toFile();
         reclaimer = new SpaceReclaimer(
                 database, writer, settings, appendedBytes, disk::getUsableSpace, checkpoints::hasOpen);
@@ -117,13 +129,35 @@ public final class Store implements AutoCloseable {
     static MachineState restore(Database database, RunStore runs) throws IOException {
         try {
             HeapCheck.check(MachineState.memoryBytesOf(database.rows(Changes.Table.META)));
-            MachineState machine = MachineState.restore(runs, database.rows());
-            machine.channels().forEach(channel -> runs.restore(channel.id(), channel.first(), channel.last()));
+            MachineState machine = MachineState.restore(runs, database.index(), database.rows());
+ channelsOf(machine).forEach(channel -> runs.restore(channel.id(), channel.first(), channel.last()));
+ machine.streams().all().forEach(stream -> runs.allowHoles(stream.channel().id()));
             machine.largeMessages().all().forEach(data -> runs.restore(data.id(), 1, data.chunks()));
             return machine;
         } catch (CorruptRowException e) {
             throw new CorruptStoreException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private static List<Channel> channelsOf(MachineState state) {
+        List<Channel> channels = new ArrayList<>(state.channels());
+        state.streams().all().forEach(stream -> channels.add(stream.channel()));
+        return channels;
+    }
+
+    /** The size of the messages of all channels and streams. */
+    public static long storedBytes(MachineState state) {
+        return state.totals().bytes() + state.streams().bytes();
+    }
+
+    /** Must be held while the machine is changed, and while another thread reads it. */
+    public Lock changing() {
+        return changing;
+    }
+
+    /** The streams of the {@link #machine}. Any thread. */
+    public StreamReader streams() {
+        return streams;
     }
 
     /** The state that was restored when the database was opened, with all entries that the caller has applied to it since. */
@@ -142,16 +176,28 @@ public final class Store implements AutoCloseable {
     }
 
     /**
+     * Makes the messages of an entry readable. Call it before releasing {@link #changing}, so that a reader finds each message that the state has.
+     *
+     * @param entryBytes as for {@link #applied}
+     */
+    public void takeRuns(MachineState state, int entryBytes) {
+        for (PutRun run : state.drainRuns()) {
+            keep(2L * run.records().size() < entryBytes ? copy(run) : run, state);
+        }
+    }
+
+    /**
      * Records that an entry was applied to the state. Blocks only if the writer is too far behind.
      *
      * @param entryBytes size of the entry, which its runs may be parts of
      */
     public void applied(MachineState state, LogPosition applied, int entryBytes) {
-        for (PutRun run : state.drainRuns()) {
-            keep(2L * run.records().size() < entryBytes ? copy(run) : run);
-        }
+        takeRuns(state, entryBytes);
         position = applied;
-        if (writer.isIdle() || waitingBytes + writingBytes > unwrittenBytesMax || reclaimer.isBehind(usage(state))) {
+        if (writer.isIdle()
+                || waitingBytes + writingBytes > unwrittenBytesMax
+                || state.changeLog().index().undrainedBytes() > unwrittenBytesMax / INDEX_PART
+                || reclaimer.isBehind(usage(state))) {
             submitChanges(state);
         }
     }
@@ -170,7 +216,10 @@ public final class Store implements AutoCloseable {
         return new PutRun(run.channelId(), run.first(), run.count(), run.timestampNanos(), records);
     }
 
-    private void keep(PutRun run) {
+    private void keep(PutRun run, MachineState state) {
+ if (state.streams().byId(run.channelId()) != null) {
+ runs.allowHoles(run.channelId());
+ }
         runs.add(run);
         waiting.add(run);
         waitingBytes += StoredChannel.bytesOf(run);
@@ -178,20 +227,30 @@ public final class Store implements AutoCloseable {
     }
 
     private SpaceReclaimer.Usage usage(MachineState state) {
-        long storedBytes = state.totals().bytes();
-        return new SpaceReclaimer.Usage(storedBytes, appendedBytes - storedBytes);
+        long storedBytes = storedBytes(state);
+        return new SpaceReclaimer.Usage(storedBytes, appendedBytes + state.streams().overheadBytes() - storedBytes);
     }
 
     private void submitChanges(MachineState state) {
         writer.awaitIdle();
-        Changes changes = state.drainChanges();
-        changes.runs().forEach(this::keep);
+        Changes changes = drain(state);
+ changes.runs().forEach(run -> keep(run, state));
         changes.trims().forEach(runs::trim);
-        writer.write(new ApplyBatch(waiting, changes.trims(), changes.rows(), position));
+        writer.write(new ApplyBatch(waiting, changes.holes(), changes.trims(), changes.rows(), changes.index(), position));
         reclaimer.onSubmitted(usage(state));
         waiting = new ArrayList<>();
         writingBytes = waitingBytes;
         waitingBytes = 0;
+    }
+
+    /** A drain moves the changes of the index, which a reader of streams may be using. */
+    private Changes drain(MachineState state) {
+        changing.lock();
+        try {
+            return state.drainChanges();
+        } finally {
+            changing.unlock();
+        }
     }
 
     /**

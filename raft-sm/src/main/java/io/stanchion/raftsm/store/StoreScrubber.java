@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.store;
+import org.rocksdb.RocksDB;
 
 import io.stanchion.raftsm.store.codec.RunReference;
 import io.stanchion.raftsm.store.codec.TableKeys;
@@ -93,13 +94,14 @@ final class StoreScrubber {
                 reader.verifyChecksum(); // a reader of a single table cannot iterate over references to blob files
                 throttle.acquire(table.size());
             } else {
-                readRows(reader, Arrays.equals(table.columnFamilyName(), ColumnFamilies.MESSAGES), options);
+                readRows(reader, table.columnFamilyName(), options);
             }
         }
     }
 
-    private void readRows(SstFileReader reader, boolean hasRuns, BlockCacheFree options)
-            throws RocksDBException, InterruptedException {
+    private void readRows(SstFileReader reader, byte[] family, BlockCacheFree options) throws RocksDBException, InterruptedException {
+ boolean hasRuns = Arrays.equals(family, ColumnFamilies.MESSAGES);
+ boolean isIndex = Arrays.equals(family, RocksDB.DEFAULT_COLUMN_FAMILY);
         try (SstFileReaderIterator rows = reader.newIterator(options.reading)) {
             long bytes = 0;
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
@@ -107,7 +109,9 @@ final class StoreScrubber {
                 byte[] value = rows.value();
                 if (hasRuns && value.length != RunReference.LENGTH) {
                     checkRun(key, value);
-                }
+                } else if (isIndex) {
+ database.codec().readIndexValue(key, value);
+ }
                 bytes += key.length + value.length;
                 if (bytes >= PAGE_BYTES) {
                     throttle.acquire(bytes);

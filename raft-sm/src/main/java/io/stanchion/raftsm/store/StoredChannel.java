@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.store;
+import java.util.Objects;
 
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
@@ -32,7 +33,10 @@ final class StoredChannel {
     /** Headers of written runs, in sequence, that trimming and the search by time will want next. */
     private volatile List<Run> readAhead = List.of();
 
-    StoredChannel(long first, long last) {
+    /** Whether runs may be missing or rewritten, as in a stream. Set before the first one is. */
+ private volatile boolean mayHaveHoles;
+
+ StoredChannel(long first, long last) {
         this.first = first;
         this.last = last;
     }
@@ -46,8 +50,16 @@ final class StoredChannel {
         return last;
     }
 
+    boolean mayHaveHoles() {
+        return mayHaveHoles;
+    }
+
+    void allowHoles() {
+        mayHaveHoles = true;
+    }
+
     void add(PutRun run) {
-        if (first > last || run.first() > last + 1) {
+        if (first > last || (run.first() > last + 1 && !mayHaveHoles)) {
             first = run.first(); // an imported channel skips the messages that the other store has deleted
         }
         recent.put(run.first(), run);
@@ -80,6 +92,11 @@ final class StoredChannel {
     PutRun recentAt(long sequence) {
         Map.Entry<Long, PutRun> entry = recent.floorEntry(sequence);
         return entry == null || lastOf(entry.getValue()) < sequence ? null : entry.getValue();
+    }
+
+    /** Where the first run in memory after this sequence begins; {@code Long.MAX_VALUE} if there is none. */
+    long recentAfter(long sequence) {
+        return Objects.requireNonNullElse(recent.higherKey(sequence), Long.MAX_VALUE);
     }
 
     /** The first run in memory, at or after {@code from}, that is not older than this. */

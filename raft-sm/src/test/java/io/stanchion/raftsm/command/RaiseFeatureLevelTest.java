@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.command;
+import io.stanchion.raftsm.model.index.IndexStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -40,7 +41,7 @@ final class RaiseFeatureLevelTest {
                 .build();
         List<Changes.Row> rows = List.of(new Changes.Row(machine.table(), machine.key(), newer.toByteString()));
 
-        assertThatThrownBy(() -> MachineState.restore(store, rows))
+        assertThatThrownBy(() -> MachineState.restore(store, IndexStore.EMPTY, rows))
                 .isInstanceOf(NewerVersionException.class)
                 .hasMessageContaining("start this node with that version");
     }

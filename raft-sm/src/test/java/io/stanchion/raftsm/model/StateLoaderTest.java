@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.raftsm.model.index.IndexStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -58,7 +59,7 @@ final class StateLoaderTest {
     }
 
     private Channel restoreOrders() {
-        MachineState state = MachineState.restore(new MemoryStore(), rows);
+        MachineState state = MachineState.restore(new MemoryStore(), IndexStore.EMPTY, rows);
         assertThat(MemoryStore.byKey(state.rows()))
                 .as("a machine writes the rows that it was restored from")
                 .containsAllEntriesOf(MemoryStore.byKey(rows));

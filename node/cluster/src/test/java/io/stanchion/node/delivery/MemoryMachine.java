@@ -1,4 +1,5 @@
 package io.stanchion.node.delivery;
+import io.stanchion.raftsm.model.index.IndexStore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -35,7 +36,7 @@ import java.util.function.LongSupplier;
 /** The real machine behind a log of one node that commits whatever it is given as soon as the test says so; one command per entry. */
 final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
     private final Map<Long, NavigableMap<Long, Changes.PutRun>> channels = new TreeMap<>();
-    private final MachineState state = MachineState.restore(this, List.of());
+    private final MachineState state = MachineState.restore(this, IndexStore.EMPTY, List.of());
     private final Queue<Entry> parked = new ArrayDeque<>();
     private final LongSupplier clockNanos;
     private long index;

@@ -1,4 +1,5 @@
 package io.stanchion.node.raft;
+import io.stanchion.raftsm.model.index.IndexStore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -36,7 +37,7 @@ final class AppliedLog {
     /** Batches that were applied, not only answered. */
     int batches;
 
-    private final MachineState state = MachineState.restore(NO_RUNS, List.of());
+    private final MachineState state = MachineState.restore(NO_RUNS, IndexStore.EMPTY, List.of());
     private long index;
 
     BatchReply apply(long term, ByteString bytes) {

@@ -56,7 +56,8 @@ public final class BatchApplier {
         for (CommandProto proto : batch.getCommandsList()) {
             Command command = CommandCodec.decode(proto);
             Outcome outcome = applyUnlessStale(proto, command, batch, context, state);
-            if (command.mayChange()) {
+            state.changeLog().index().commit();
+ if (command.mayChange()) {
                 state.comparison().changed();
             }
             replies.addReplies(outcome.reply());

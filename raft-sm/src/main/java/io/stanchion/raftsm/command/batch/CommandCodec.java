@@ -118,7 +118,7 @@ final class CommandCodec {
         };
     }
 
-    private static <M extends Command & AppendLarge.Message> Command withUpload(CommandProto proto, M message) {
+    static <M extends Command & AppendLarge.Message> Command withUpload(CommandProto proto, M message) {
         return proto.hasUpload() ? new AppendLarge(proto.getUpload(), message) : message;
     }
 

@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.model.row;
+import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.model.index.Index;
 
 import io.stanchion.raftsm.budget.MemoryBudget;
 import java.util.ArrayList;
@@ -12,13 +14,24 @@ import java.util.function.Consumer;
 public final class ChangeLog {
     private final List<StoredRow> listed = new ArrayList<>();
     private final List<ChannelRuns> appended = new ArrayList<>();
-    private final Fingerprint fingerprint = new Fingerprint();
+    private final List<ChannelRuns> shrunk = new ArrayList<>();
+ private final Fingerprint fingerprint = new Fingerprint();
     private final RollingDigest digest = new RollingDigest(fingerprint);
     private final MemoryBudget budget = new MemoryBudget();
     private final LargeMessages largeMessages = new LargeMessages(this);
     private final List<Changes.PutRun> chunks = new ArrayList<>();
 
+    private final Index index;
     private Consumer<StoredRow> observer = row -> {};
+
+    public ChangeLog(IndexStore store) {
+        index = new Index(store, fingerprint);
+    }
+
+    /** The rows of streams that are not on the heap. */
+    public Index index() {
+        return index;
+    }
 
     /** Reports each change from now on, as {@link StoredRow#aggregate} of its row. There is one observer. */
     public void observe(Consumer<StoredRow> newObserver) {
@@ -50,7 +63,11 @@ public final class ChangeLog {
         appended.add(runs);
     }
 
-    Fingerprint fingerprint() {
+    void listHoles(ChannelRuns runs) {
+ shrunk.add(runs);
+ }
+
+ Fingerprint fingerprint() {
         return fingerprint;
     }
 
@@ -60,18 +77,23 @@ public final class ChangeLog {
 
     /** Adds the changed rows to the digest. The next drain still lists them. */
     public void count() {
-        listed.forEach(StoredRow::count);
+        index.commit();
+ listed.forEach(StoredRow::count);
     }
 
     public Changes drain() {
         List<Changes.PutRun> runs = drainRuns();
-        List<Changes.Trim> trims = new ArrayList<>();
+        Index.Writes indexWrites = index.drain(); // first, because the rows of streams have the digests of the index
+ List<Changes.Holes> holes = new ArrayList<>();
+ shrunk.forEach(channel -> channel.drainHolesTo(holes));
+ shrunk.clear();
+ List<Changes.Trim> trims = new ArrayList<>();
         List<Changes.Row> rows = new ArrayList<>(listed.size());
         for (StoredRow row : listed) {
             row.drainTo(trims, rows);
         }
         listed.clear();
-        return new Changes(runs, trims, rows);
+        return new Changes(runs, holes, trims, rows, indexWrites);
     }
 
     /** Only the messages; their channels' rows stay listed. */

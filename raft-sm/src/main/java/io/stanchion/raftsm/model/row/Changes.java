@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.model.row;
+import io.stanchion.raftsm.model.index.Index;
+import java.util.BitSet;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -9,10 +11,17 @@ import org.jspecify.annotations.Nullable;
  * Apply the lists in the order of the components. A run follows the previous one of its channel, unless an import has skipped sequences;
  * then {@code trims} deletes everything before the gap.
  */
-public record Changes(List<PutRun> runs, List<Trim> trims, List<Row> rows) {
+public record Changes(List<PutRun> runs, List<Holes> holes, List<Trim> trims, List<Row> rows, Index.Writes index) {
 
     /** Messages {@code first..first+count-1}, as they came: {@code records} is AppendProto.records, without what was refused. */
     public record PutRun(long channelId, long first, int count, long timestampNanos, ByteString records) {}
+
+    /**
+     * A stream has removed messages of one run, and the store should free their space. A run appears at most once.
+     *
+     * @param kept the offsets of the other messages; if there are none, the run is deleted
+     */
+    public record Holes(long channelId, long first, BitSet kept) {}
 
     /** All messages of this channel below {@code newFirst} were deleted; {@code Long.MAX_VALUE} means that the channel itself was. */
     public record Trim(long channelId, long newFirst) {}

@@ -1,4 +1,7 @@
 package io.stanchion.raftsm.model.row;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.BitSet;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
@@ -13,6 +16,9 @@ public final class ChannelRuns {
     private final RunIndex stored;
     private final long channelId;
     private final List<PutRun> waiting = new ArrayList<>();
+
+ /** By the last sequence of their run; null if there were none since the last drain. */
+ private @Nullable TreeMap<Long, Changes.Holes> holes;
 
     public ChannelRuns(ChangeLog changeLog, RunIndex stored, long channelId) {
         this.changeLog = changeLog;
@@ -31,7 +37,27 @@ public final class ChannelRuns {
 
     /** The channel has deleted its messages below {@code first}. */
     public void onTrimmed(long first) {
-        changeLog.largeMessages().onTrimmed(channelId, first);
+        changeLog.largeMessages().onRemoved(channelId, 0, first);
+        if (holes != null) {
+            holes.headMap(first).clear();
+        }
+    }
+
+    /** A stream has removed messages of a run, after its first message. See {@link Changes.Holes}. */
+    public void shrink(long first, int count, BitSet kept) {
+        if (holes == null) {
+            holes = new TreeMap<>();
+            changeLog.listHoles(this);
+        }
+        holes.put(first + count - 1, new Changes.Holes(channelId, first, kept));
+        if (kept.isEmpty()) {
+            changeLog.largeMessages().onRemoved(channelId, first, first + count);
+        }
+    }
+
+    void drainHolesTo(List<Changes.Holes> drained) {
+        drained.addAll(Objects.requireNonNull(holes).values());
+        holes = null;
     }
 
     void drainTo(List<PutRun> runs) {

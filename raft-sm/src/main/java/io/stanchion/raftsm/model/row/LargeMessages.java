@@ -117,12 +117,12 @@ public final class LargeMessages {
         return data == null ? 0 : data.bytes();
     }
 
-    /** A channel has deleted its messages below {@code first}. */
-    void onTrimmed(long channelId, long first) {
+    /** A channel has deleted its messages from {@code start} to before {@code end}. */
+ void onRemoved(long channelId, long start, long end) {
         if (byMessage.isEmpty()) {
             return;
         }
-        Map<Place, ChunkedData> trimmed = byMessage.subMap(new Place(channelId, 0), new Place(channelId, first));
+        Map<Place, ChunkedData> trimmed = byMessage.subMap(new Place(channelId, start), new Place(channelId, end));
         trimmed.forEach((message, data) -> {
             data.remove(message);
             if (data.messages().isEmpty()) {

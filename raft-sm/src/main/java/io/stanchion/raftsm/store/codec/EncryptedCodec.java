@@ -20,17 +20,20 @@ import java.nio.charset.StandardCharsets;
  * for them and not for the messages; its records are encrypted, and the authentication tag covers both values too,
  * instead of a checksum.
  *
- * <p>Still visible are the number and the sizes of rows and messages, their channel IDs, and their timestamps.
+ * <p>Still visible are the number and the sizes of rows and messages, their channel IDs, and their timestamps. The keys of the index of
+ * streams have a hash for each token of a subject, so they show which subjects begin with the same tokens.
  */
 public final class EncryptedCodec implements StorageCodec {
     private final ValueCipher rows;
     private final ValueCipher runs;
-    private final NameHash names;
+    private final ValueCipher index;
+ private final NameHash names;
 
     public EncryptedCodec(DataKey key) {
         rows = key.valueCipher("rows");
         runs = key.valueCipher("runs");
-        names = key.nameHash();
+        index = key.valueCipher("index");
+ names = key.nameHash();
     }
 
     @Override
@@ -70,6 +73,27 @@ public final class EncryptedCodec implements StorageCodec {
                 .put((byte) 0) // where the name ends
                 .put(key)
                 .array();
+    }
+
+    @Override
+    public ByteString indexKey(ByteString name, int start, int end) {
+        byte[] input = new byte[1 + end]; // begins with a zero, unlike the name of any table
+        name.substring(0, end).copyTo(input, 1);
+        return UnsafeByteOperations.unsafeWrap(names.of(input));
+    }
+
+    @Override
+    public byte[] indexValue(byte[] key, ByteString value) {
+        return index.encrypt(value.toByteArray(), key);
+    }
+
+    @Override
+    public ByteString readIndexValue(byte[] key, byte[] storedValue) {
+        try {
+            return UnsafeByteOperations.unsafeWrap(index.decrypt(ByteBuffer.wrap(storedValue), key));
+        } catch (DecryptionException e) {
+            throw new CorruptMessageException("a row of the index of streams " + e.getMessage());
+        }
     }
 
     @Override

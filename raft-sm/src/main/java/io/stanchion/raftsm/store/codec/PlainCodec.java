@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.store.codec;
+import com.google.protobuf.UnsafeByteOperations;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.model.row.Changes;
@@ -21,6 +22,21 @@ public final class PlainCodec implements StorageCodec {
     @Override
     public Changes.Row row(Changes.Table table, ByteString storedKey, ByteString storedValue) {
         return new Changes.Row(table, storedKey, storedValue);
+    }
+
+    @Override
+    public ByteString indexKey(ByteString name, int start, int end) {
+        return name.substring(start, end);
+    }
+
+    @Override
+    public byte[] indexValue(byte[] key, ByteString value) {
+        return value.toByteArray();
+    }
+
+    @Override
+    public ByteString readIndexValue(byte[] key, byte[] storedValue) {
+        return UnsafeByteOperations.unsafeWrap(storedValue);
     }
 
     @Override

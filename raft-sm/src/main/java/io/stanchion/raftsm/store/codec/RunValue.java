@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.store.codec;
+import java.util.BitSet;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -17,6 +18,9 @@ public final class RunValue {
     public static final int HEADER_LENGTH = Long.BYTES + Integer.BYTES + Integer.BYTES;
 
     private static final int CHECKSUM_AT = Long.BYTES + Integer.BYTES;
+
+    /** A run of the record that replaces a removed message of a stream. No record of a message begins with a zero. */
+    private static final ByteString REMOVED = Records.of(ByteString.copyFrom(new byte[1]));
 
     private RunValue() {}
 
@@ -74,6 +78,26 @@ public final class RunValue {
                 sink.onMessage(sequence, run.timestampNanos(), records.substring(walk.start(), walk.end()));
             }
         }
+    }
+
+    /** Whether this record of a stream stands for a message that {@link #keepOnly} has removed. */
+    public static boolean isRemoved(ByteString record) {
+        return record.size() == 1 && record.byteAt(0) == 0;
+    }
+
+    /** The same run without the bytes of the messages at other offsets. The kept messages have the same sequences. */
+    public static PutRun keepOnly(PutRun run, BitSet kept) {
+        ByteString records = run.records();
+        ByteBuffer rest = ByteBuffer.allocate(records.size() + run.count());
+        Records walk = new Records(records);
+        for (int offset = 0; offset < run.count(); offset++) {
+            int start = walk.end();
+            if (!walk.next()) {
+                throw endsEarly(run, run.first() + offset);
+            }
+            (kept.get(offset) ? records.substring(start, walk.end()) : REMOVED).copyTo(rest);
+        }
+        return new PutRun(run.channelId(), run.first(), run.count(), run.timestampNanos(), UnsafeByteOperations.unsafeWrap(rest.array(), 0, rest.position()));
     }
 
     private static CorruptMessageException endsEarly(PutRun run, long sequence) {

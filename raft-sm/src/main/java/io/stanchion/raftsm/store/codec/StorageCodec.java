@@ -18,6 +18,15 @@ public interface StorageCodec {
 
     Changes.Row row(Changes.Table table, ByteString storedKey, ByteString storedValue);
 
+    /** See {@link io.stanchion.raftsm.model.index.IndexStore#keyOf}. */
+    ByteString indexKey(ByteString name, int start, int end);
+
+    /** Encodes the value of a row of the index of streams. */
+    byte[] indexValue(byte[] key, ByteString value);
+
+    /** @throws CorruptMessageException if the value is not what was written */
+    ByteString readIndexValue(byte[] key, byte[] storedValue);
+
     /** The length of the encoded run, in bytes. */
     int length(PutRun run);
 

@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.model.view;
+import io.stanchion.raftsm.model.index.IndexStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ChangeTrackerTest {
-    private final MachineState state = MachineState.restore(new MemoryStore(), List.of());
+    private final MachineState state = MachineState.restore(new MemoryStore(), IndexStore.EMPTY, List.of());
     private final EffectCollector out = state.effectCollector(1, 1);
     private final ChangeTracker tracker = new ChangeTracker(state);
 

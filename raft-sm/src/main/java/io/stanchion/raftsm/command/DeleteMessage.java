@@ -1,0 +1,32 @@
+package io.stanchion.raftsm.command;
+
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.raftsm.command.apply.ApplyContext;
+import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.Stream;
+
+/** Removes one message from a stream, which leaves a hole. */
+public record DeleteMessage(String account, String name, long sequence) implements Command {
+    @Override
+    public Outcome apply(ApplyContext context, MachineState state) {
+        Stream stream = state.streams().get(account, name);
+        if (stream == null) {
+            return StreamReplies.NOT_FOUND;
+        } else if (stream.config().getSealed()) {
+            return StreamReplies.SEALED;
+        } else if (stream.config().getDenyDelete()) {
+            return StreamReplies.error(JetStreamError.DELETE_NOT_PERMITTED.toProto());
+        } else if (sequence == 0) {
+            return StreamReplies.error(JetStreamError.DELETE_NO_MESSAGE.toProto());
+        } else if (Long.compareUnsigned(sequence, stream.content().last()) > 0) {
+            return StreamReplies.error(JetStreamError.DELETE_PAST_END.toProto());
+        }
+        EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
+        return stream.tryDelete(sequence, out)
+                ? StreamReplies.of(StreamReply.getDefaultInstance(), out)
+                : StreamReplies.error(JetStreamError.SEQUENCE_NOT_FOUND.with(sequence));
+    }
+}

@@ -1,0 +1,34 @@
+package io.stanchion.raftsm.command;
+
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.stream.Stream;
+
+/** The outcomes of the commands of streams. */
+final class StreamReplies {
+    static final Outcome NOT_FOUND = error(JetStreamError.STREAM_NOT_FOUND.toProto());
+    static final Outcome SEALED = error(JetStreamError.STREAM_SEALED.toProto());
+
+    private StreamReplies() {}
+
+    static Outcome error(ApiError error) {
+        return Outcome.refused(ReplyProto.newBuilder()
+                .setStream(StreamReply.newBuilder().setError(error))
+                .build());
+    }
+
+    static Outcome of(StreamReply reply, EffectCollector out) {
+        return Outcome.of(ReplyProto.newBuilder().setStream(reply).build(), out);
+    }
+
+    /** Leaves out the configuration: the proposer has it, and the last replies are a part of the state. */
+    static StreamReply.Builder describe(Stream stream) {
+        StreamInfo info = stream.info();
+        return StreamReply.newBuilder().setCreatedNanos(info.getCreatedNanos()).setState(info.getState());
+    }
+}

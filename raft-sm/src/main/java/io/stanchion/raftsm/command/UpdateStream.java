@@ -1,0 +1,34 @@
+package io.stanchion.raftsm.command;
+
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.command.apply.ApplyContext;
+import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.Stream;
+
+/** Replaces the configuration of a stream. The new limits also apply to the stored messages. */
+public record UpdateStream(String account, StreamConfig config) implements Command {
+    @Override
+    public Outcome apply(ApplyContext context, MachineState state) {
+        Stream stream = state.streams().get(account, config.getName());
+        if (stream == null) {
+            return StreamReplies.NOT_FOUND;
+        }
+        ApiError error = state.streams().check(account, stream, config, state.settings().jetStream());
+        if (error != null) {
+            return StreamReplies.error(error);
+        }
+        long moreBytes = MemoryCost.ofStream(config) - MemoryCost.ofStream(stream.config());
+        Refusal refusal = state.budget().refusal(stream.channel().owner(), moreBytes);
+        if (refusal != null) {
+            return Outcome.refused(refusal);
+        }
+        EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
+        state.streams().update(stream, config, out);
+        return StreamReplies.of(StreamReplies.describe(stream).build(), out);
+    }
+}

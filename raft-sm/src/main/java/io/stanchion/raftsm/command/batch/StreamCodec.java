@@ -1,0 +1,62 @@
+package io.stanchion.raftsm.command.batch;
+
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.command.Command;
+import io.stanchion.raftsm.command.CreateStream;
+import io.stanchion.raftsm.command.DeleteMessage;
+import io.stanchion.raftsm.command.DeleteStream;
+import io.stanchion.raftsm.command.Publish;
+import io.stanchion.raftsm.command.PurgeStream;
+import io.stanchion.raftsm.command.UpdateStream;
+import io.stanchion.raftsm.model.stream.Streams;
+
+/** Checks and decodes the commands of streams. */
+final class StreamCodec {
+    private StreamCodec() {}
+
+    static String check(StreamCommand command) {
+        if (command.getAccount().indexOf('/') >= 0 || command.getName().isEmpty()) {
+            return "a stream without a name, or of an invalid account";
+        }
+        return switch (command.getActionCase()) {
+            case PUBLISH -> Publish.check(command.getPublish());
+            case CREATE -> check(command.getName(), command.getCreate());
+            case UPDATE -> check(command.getName(), command.getUpdate());
+            case DELETE, PURGE, DELETE_MESSAGE -> "";
+            case ACTION_NOT_SET -> "a command for a stream that this version does not know";
+        };
+    }
+
+    private static String check(String name, StreamConfig config) {
+        return config.getName().equals(name) ? "" : "the configuration of another stream";
+    }
+
+    static Command decode(CommandProto proto) {
+        StreamCommand command = proto.getStream();
+        String account = command.getAccount();
+        String name = command.getName();
+        return switch (command.getActionCase()) {
+            case PUBLISH -> {
+                PublishProto run = command.getPublish();
+                yield CommandCodec.withUpload(
+                        proto, new Publish(account, name, ownerOf(command), run.getRecords(), run.getConditionsList()));
+            }
+            case CREATE -> new CreateStream(account, command.getCreate(), ownerOf(command));
+            case UPDATE -> new UpdateStream(account, command.getUpdate());
+            case DELETE -> new DeleteStream(account, name);
+            case PURGE -> new PurgeStream(account, name, command.getPurge());
+            case DELETE_MESSAGE -> new DeleteMessage(account, name, command.getDeleteMessage());
+            case ACTION_NOT_SET ->
+                throw new IllegalStateException("a command for a stream that this version does not know");
+        };
+    }
+
+    private static Owner ownerOf(StreamCommand command) {
+        return Owner.of(
+                Streams.channelName(command.getAccount(), command.getName()), command.getUser(), command.getSource());
+    }
+}

@@ -1,0 +1,75 @@
+package io.stanchion.raftsm.delivery.state;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/** Some messages of one run, with their subjects. Immutable. */
+public final class MessageSet {
+    private final long runFirst;
+    private final List<ByteString> subjects;
+    private final byte[] subjectOf;
+    private final BitSet members;
+
+    /**
+     * The arguments are not copied.
+     *
+     * @param subjectOf for each offset in the run, an index into {@code subjects}
+     * @param members the offsets of the messages; at least one
+     */
+    public MessageSet(long runFirst, List<ByteString> subjects, byte[] subjectOf, BitSet members) {
+        this.runFirst = runFirst;
+        this.subjects = subjects;
+        this.subjectOf = subjectOf;
+        this.members = members;
+    }
+
+    public long first() {
+        return runFirst + members.nextSetBit(0);
+    }
+
+    public long last() {
+        return runFirst + members.length() - 1;
+    }
+
+    /** How many of the messages in {@code from..to} match. */
+    public int count(SubjectFilter filter, long from, long to) {
+        return select(filter, from, to).cardinality();
+    }
+
+    /** The messages in {@code from..to} that match. */
+    public SequenceRanges ranges(SubjectFilter filter, long from, long to) {
+        BitSet selected = select(filter, from, to);
+        List<Long> pairs = new ArrayList<>();
+        int start = selected.nextSetBit(0);
+        while (start >= 0) {
+            int end = selected.nextClearBit(start);
+            pairs.add(runFirst + start);
+            pairs.add(end - start - 1L);
+            start = selected.nextSetBit(end);
+        }
+        return SequenceRanges.fromPairs(pairs);
+    }
+
+    private BitSet select(SubjectFilter filter, long from, long to) {
+        BitSet matching = new BitSet();
+        for (int i = 0; i < subjects.size(); i++) {
+            matching.set(i, filter.matches(subjects.get(i)));
+        }
+        BitSet selected = new BitSet();
+        if (matching.isEmpty() || from > to || from > last() || to < runFirst) {
+            return selected;
+        }
+        selected.set((int) (Math.max(from, runFirst) - runFirst), (int) (Math.min(to, last()) - runFirst + 1));
+        selected.and(members);
+        if (matching.cardinality() < subjects.size()) {
+            for (int offset = selected.nextSetBit(0); offset >= 0; offset = selected.nextSetBit(offset + 1)) {
+                selected.set(offset, matching.get(subjectOf[offset]));
+            }
+        }
+        return selected;
+    }
+}

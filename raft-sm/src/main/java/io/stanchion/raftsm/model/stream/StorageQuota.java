@@ -1,0 +1,149 @@
+package io.stanchion.raftsm.model.stream;
+
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.command.JetStreamAccountLimits;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.AccountUsage;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamConfig.Storage;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Counts what the streams of each account store and reserve, and checks it against the replicated limits. Owned by the apply thread. */
+final class StorageQuota {
+    private final TreeMap<String, Totals> accounts = new TreeMap<>();
+    private final Totals cluster = new Totals();
+
+    /**
+     * The part of one stream in the totals.
+     *
+     * @param reservedBytes its {@code max_bytes}; 0 without that limit
+     * @param idBytes the size of its message IDs
+     */
+    record Share(Storage storage, long bytes, long reservedBytes, long idBytes) {}
+
+    /**
+     * What a publish may add to a stream.
+     *
+     * @param idBytes for message IDs, which may take as much space again as the messages
+     * @param error of the limit that is nearest
+     */
+    record Room(long bytes, long idBytes, ApiError error) {}
+
+    private static final class Totals {
+        private final Sums memory = new Sums();
+        private final Sums file = new Sums();
+        private int streams;
+
+        private Sums of(Storage storage) {
+            return storage == Storage.MEMORY ? memory : file;
+        }
+
+        private void add(Share share, int sign) {
+            Sums sums = of(share.storage);
+            sums.bytes += sign * share.bytes;
+            sums.reservedBytes += sign * share.reservedBytes;
+            sums.idBytes += sign * share.idBytes;
+            streams += sign;
+        }
+    }
+
+    private static final class Sums {
+        private long bytes;
+        private long reservedBytes;
+        private long idBytes;
+    }
+
+    /** @param former null for a new stream; {@code present} is null for a deleted one */
+    void replace(String account, @Nullable Share former, @Nullable Share present) {
+        Totals totals = accounts.computeIfAbsent(account, name -> new Totals());
+        if (former != null) {
+            totals.add(former, -1);
+            cluster.add(former, -1);
+        }
+        if (present != null) {
+            totals.add(present, 1);
+            cluster.add(present, 1);
+        }
+        if (totals.streams == 0) {
+            accounts.remove(account);
+        }
+    }
+
+    private Totals totalsOf(String account) {
+        Totals totals = accounts.get(account);
+        return totals == null ? new Totals() : totals;
+    }
+
+    AccountUsage.Builder usage(String account) {
+        Totals totals = totalsOf(account);
+        return AccountUsage.newBuilder()
+                .setMemory(totals.memory.bytes)
+                .setStorage(totals.file.bytes)
+                .setReservedMemory(totals.memory.reservedBytes)
+                .setReservedStorage(totals.file.reservedBytes)
+                .setStreams(totals.streams);
+    }
+
+    /**
+     * Returns why the limits do not allow a configuration, or null if they do. A limit that was lowered does not prevent other updates.
+     *
+     * @param present null for a new stream
+     */
+    @Nullable
+    ApiError check(String account, @Nullable StreamConfig present, StreamConfig wanted, JetStreamLimits limits) {
+        JetStreamAccountLimits own = limits.of(account);
+        Totals totals = totalsOf(account);
+        Storage storage = wanted.getStorage();
+        long streamMax = storage == Storage.MEMORY ? own.getMemoryMaxStreamBytes() : own.getStorageMaxStreamBytes();
+        if (present == null && own.getMaxStreams() >= 0 && totals.streams >= own.getMaxStreams()) {
+            return JetStreamError.TOO_MANY_STREAMS.toProto();
+        } else if (own.getMaxBytesRequired() && wanted.getMaxBytes() <= 0) {
+            return JetStreamError.MAX_BYTES_REQUIRED.toProto();
+        }
+        long moreBytes = present == null
+                ? Math.max(1, wanted.getMaxBytes())
+                : Math.max(0, wanted.getMaxBytes()) - Math.max(0, present.getMaxBytes());
+        if (moreBytes <= 0) {
+            return null;
+        } else if (streamMax >= 0 && wanted.getMaxBytes() > streamMax) {
+            return JetStreamError.MAX_STREAM_BYTES_EXCEEDED.toProto();
+        } else if (moreBytes <= accountMax(own, storage) - totals.of(storage).reservedBytes
+                && moreBytes <= clusterMax(limits, storage) - cluster.of(storage).reservedBytes) {
+            return null;
+        }
+        return (storage == Storage.MEMORY ? JetStreamError.INSUFFICIENT_MEMORY : JetStreamError.INSUFFICIENT_STORAGE)
+                .toProto();
+    }
+
+    /** A stream with {@code max_bytes} has reserved its room, and that limit applies instead. */
+    Room room(String account, StreamConfig config, JetStreamLimits limits) {
+        Storage storage = config.getStorage();
+        Sums ofAccount = totalsOf(account).of(storage);
+        Sums ofCluster = cluster.of(storage);
+        long accountMax = accountMax(limits.of(account), storage);
+        long clusterMax = clusterMax(limits, storage);
+        long inAccount = accountMax - ofAccount.bytes;
+        long inCluster = clusterMax - ofCluster.bytes;
+        return new Room(
+                config.getMaxBytes() > 0 ? Long.MAX_VALUE : Math.min(inAccount, inCluster),
+                Math.min(accountMax - ofAccount.idBytes, clusterMax - ofCluster.idBytes),
+                (inAccount <= inCluster
+                                ? JetStreamError.ACCOUNT_RESOURCES_EXCEEDED
+                                : JetStreamError.INSUFFICIENT_RESOURCES)
+                        .toProto());
+    }
+
+    private static long accountMax(JetStreamAccountLimits own, Storage storage) {
+        long max = storage == Storage.MEMORY ? own.getMaxMemory() : own.getMaxStorage();
+        return max < 0 ? Long.MAX_VALUE : max;
+    }
+
+    private static long clusterMax(JetStreamLimits limits, Storage storage) {
+        JetStreamSettings settings = limits.settings();
+        long max = storage == Storage.MEMORY ? settings.getMaxMemoryBytes() : settings.getMaxStorageBytes();
+        return max <= 0 ? Long.MAX_VALUE : max;
+    }
+}

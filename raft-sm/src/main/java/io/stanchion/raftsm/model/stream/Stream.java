@@ -1,0 +1,332 @@
+package io.stanchion.raftsm.model.stream;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamConfig.Retention;
+import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.proto.jetstream.StreamState;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PurgeProto;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.proto.stream.StreamRow;
+import io.stanchion.raftsm.budget.Charge;
+import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.StreamChange;
+import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
+import io.stanchion.raftsm.effect.Effect.MessagesExpire;
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.raftsm.model.Channel;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link Channel} that only a stream of JetStream has. It is stored in the row of the channel. Owned by the apply thread.
+ *
+ * <p>A command removes only as many messages as the {@link Work} of its entry allows. Ticks remove the rest: the oldest messages until the limits
+ * of the stream hold, and in a sweep those that are beyond the limit of their subject, or that no consumer needs.
+ */
+public final class Stream {
+    private final Streams streams;
+    private final Channel channel;
+    private final String account;
+    private final long createdNanos;
+    private final MessageIds ids;
+    private final Charge charge;
+
+    private StreamConfig config;
+    private StreamContent content;
+    private StreamConsumers consumers = StreamConsumers.noneOf(this);
+
+    /** The sequences that the sweep has yet to examine; 0 if there are none. */
+    private long sweepFirst;
+
+    private long sweepLast;
+
+    /** What the totals of the account contain for this stream. */
+    private StorageQuota.@Nullable Share counted;
+
+    Stream(Streams streams, Channel channel, StreamRow stored) {
+        this.streams = streams;
+        this.channel = channel;
+        account = stored.getAccount();
+        createdNanos = stored.getCreatedNanos();
+        config = stored.getConfig();
+        content = new StreamContent(streams.index(), stored.getContent());
+        ids = new MessageIds(streams.index(), streams::newId, stored.getMessageIds());
+        sweepFirst = stored.getSweepFirst();
+        sweepLast = stored.getSweepLast();
+        charge = channel.budget().newCharge(channel.owner());
+        charge.set(MemoryCost.ofStream(config));
+        count();
+    }
+
+    public StreamRow toRow() {
+        return StreamRow.newBuilder()
+                .setAccount(account)
+                .setConfig(config)
+                .setCreatedNanos(createdNanos)
+                .setContent(content.toRow())
+                .setMessageIds(ids.toRow())
+                .setSweepFirst(sweepFirst)
+                .setSweepLast(sweepLast)
+                .build();
+    }
+
+    public Channel channel() {
+        return channel;
+    }
+
+    public String account() {
+        return account;
+    }
+
+    public StreamConfig config() {
+        return config;
+    }
+
+    /** Must not be kept: a purge replaces it. */
+    public StreamContent content() {
+        return content;
+    }
+
+    public StreamConsumers consumers() {
+        return consumers;
+    }
+
+    public void attach(StreamConsumers newConsumers) {
+        consumers = newConsumers;
+    }
+
+    MessageIds ids() {
+        return ids;
+    }
+
+    public StreamInfo info() {
+        StreamState.Builder state = StreamState.newBuilder()
+                .setMessages(content.messages)
+                .setBytes(content.bytes)
+                .setFirstSeq(content.last == 0 ? 0 : content.first)
+                .setFirstTimeNanos(content.firstTimeNanos)
+                .setLastSeq(content.last)
+                .setLastTimeNanos(channel.lastTimestampNanos())
+                .setNumSubjects(content.subjects)
+                .setNumDeleted(content.holes())
+                .setConsumerCount(consumers.count());
+        return StreamInfo.newBuilder()
+                .setConfig(config)
+                .setCreatedNanos(createdNanos)
+                .setState(state)
+                .build();
+    }
+
+    // Commands
+
+    /** Puts a checked configuration in force, for the stored messages too. */
+    void configure(StreamConfig wanted, EffectCollector out) {
+        long perSubject = wanted.getMaxMsgsPerSubject();
+        boolean isTighter =
+                perSubject > 0 && (config.getMaxMsgsPerSubject() <= 0 || perSubject < config.getMaxMsgsPerSubject());
+        if (isTighter || (wanted.getRetention() == Retention.INTEREST && config.getRetention() != Retention.INTEREST)) {
+            sweepLater(content.first, content.last);
+        }
+        config = wanted;
+        charge.set(MemoryCost.ofStream(config));
+        count();
+        channel.changed();
+        requestTicks(out);
+    }
+
+    /** Tells a leader whether this stream needs ticks. */
+    void requestTicks(EffectCollector out) {
+        if (config.getMaxAgeNanos() > 0) {
+            out.add(new MessagesExpire());
+        }
+    }
+
+    public StreamReply publish(
+            ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
+        expireIds(out);
+        ContentEditor editor = edit(Cause.LIMITS, out);
+        enforceAge(editor, out);
+        StorageQuota.Room room = streams.quota().room(account, config, limits);
+        StreamReply reply = new Publication(this, editor, room, records, out).apply(conditions);
+        enforceTotals(editor);
+        finish(editor, out);
+        return reply;
+    }
+
+    public StreamReply purge(PurgeProto request, EffectCollector out) {
+        ContentEditor editor = edit(Cause.PURGE, out);
+        StreamReply reply = new Purge(editor, request).apply(channel.id());
+        editor.finish();
+        return reply;
+    }
+
+    /** Returns false if there is no such message. */
+    public boolean tryDelete(long sequence, EffectCollector out) {
+        RunDirectory run = sequence < content.first ? null : content.runFrom(sequence);
+        if (run == null || run.next(sequence) != sequence) {
+            return false;
+        }
+        ContentEditor editor = edit(Cause.DELETE, out);
+        editor.remove(run, sequence);
+        editor.finish();
+        return true;
+    }
+
+    /** Removes the messages in {@code first..last} that the retention policy does not keep, see {@link StreamConsumers#neededOf}. */
+    public void release(long first, long last, EffectCollector out) {
+        release(SequenceRanges.of(first, last), out);
+    }
+
+    /** As {@link #release(long, long, EffectCollector)}, for several ranges in one change. */
+    public void release(SequenceRanges ranges, EffectCollector out) {
+        if (config.getRetention() == Retention.LIMITS) {
+            return;
+        }
+        ContentEditor editor = edit(Cause.RETENTION, out);
+        for (int i = 0; i < ranges.ranges(); i++) {
+            long last = Math.min(ranges.last(i), content.last);
+            long first = Math.max(ranges.first(i), content.first);
+            sweepLater(editor.removeIf(first, last, this::unneededOf), last);
+        }
+        finish(editor, out);
+    }
+
+    private LongPredicate unneededOf(ByteString subject) {
+        return config.getRetention() == Retention.LIMITS
+                ? sequence -> false
+                : consumers.neededOf(subject).negate();
+    }
+
+    /** Removes what is beyond the limits, as far as the work of this entry allows. Returns whether nothing is left. */
+    boolean enforce(EffectCollector out) {
+        expireIds(out);
+        if (isBeyondLimits(out)) {
+            ContentEditor editor = edit(Cause.LIMITS, out);
+            enforceAge(editor, out);
+            sweep(editor);
+            if (sweepLast == 0) { // the sweep may bring the totals below their limits
+                enforceTotals(editor);
+            }
+            editor.finish();
+        }
+        return !isBeyondLimits(out);
+    }
+
+    boolean isBeyondLimits(EffectCollector out) {
+        return sweepLast != 0 || isBeyondTotals() || hasExpiredMessage(out);
+    }
+
+    private boolean isBeyondTotals() {
+        return (config.getMaxMsgs() > 0 && content.messages > config.getMaxMsgs())
+                || (config.getMaxBytes() > 0 && content.bytes > config.getMaxBytes());
+    }
+
+    private boolean hasExpiredMessage(EffectCollector out) {
+        return config.getMaxAgeNanos() > 0
+                && content.messages > 0
+                && out.timeNanos() - content.firstTimeNanos >= config.getMaxAgeNanos();
+    }
+
+    private void enforceAge(ContentEditor editor, EffectCollector out) {
+        while (hasExpiredMessage(out) && editor.work().isLeft()) {
+            editor.removeFirst();
+        }
+    }
+
+    /** Enforces the limits of count and size. */
+    void enforceTotals(ContentEditor editor) {
+        while (isBeyondTotals() && editor.work().isLeft()) {
+            editor.removeFirst();
+        }
+    }
+
+    private void expireIds(EffectCollector out) {
+        if (ids.expire(config.getDuplicateWindowNanos(), out.timeNanos())) {
+            count();
+            channel.changed();
+        }
+    }
+
+    void sweepLater(long first, long last) {
+        if (first <= last) {
+            sweepFirst = sweepLast == 0 ? first : Math.min(sweepFirst, first);
+            sweepLast = Math.max(sweepLast, last);
+            channel.changed();
+        }
+    }
+
+    /** The sweep ascends, so it meets the oldest messages of a subject first. */
+    private void sweep(ContentEditor editor) {
+        if (sweepLast == 0) {
+            return;
+        }
+        long messagesMax = config.getMaxMsgsPerSubject() > 0 ? config.getMaxMsgsPerSubject() : Long.MAX_VALUE;
+        sweepFirst = editor.removeIf(sweepFirst, sweepLast, subject -> {
+            SubjectRow row = Objects.requireNonNull(editor.subject(subject));
+            return unneededOf(subject).or(sequence -> sequence < row.keepFrom || row.messages > messagesMax);
+        });
+        if (sweepFirst > sweepLast) {
+            sweepFirst = 0;
+            sweepLast = 0;
+        }
+        channel.changed();
+    }
+
+    private ContentEditor edit(Cause cause, EffectCollector out) {
+        return new ContentEditor(this, streams.work(), cause, out);
+    }
+
+    private void finish(ContentEditor editor, EffectCollector out) {
+        editor.finish();
+        if (isBeyondLimits(out)) {
+            out.add(new TrimUnfinished());
+        }
+    }
+
+    /** Releases everything that this part of the channel holds. */
+    void delete() {
+        
+        streams.index().drop(content.space);
+        ids.dropAll();
+        streams.quota().replace(account, counted, null);
+        charge.close();
+    }
+
+    // For the editor
+
+    /** @param bytes the size of the messages, as JetStream counts it */
+    void store(RunDirectory run, ByteString records, long bytes, EffectCollector out) {
+        long before = channel.bytes();
+        channel.store(run.length(), run.timestampNanos(), records, out);
+        streams.addOverhead(bytes - (channel.bytes() - before));
+    }
+
+    /** Drops all messages at once, and returns the new content. */
+    StreamContent replaceContent() {
+        
+        streams.index().drop(content.space);
+        content = new StreamContent(
+                streams.index(), StreamContent.emptyRow(streams.newId(), content.last, content.version));
+        return content;
+    }
+
+    void onChanged(StreamChange change, EffectCollector out) {
+        channel.messages().keep(content.first, content.bytes);
+        count();
+        consumers.onChanged(change, out);
+    }
+
+    private void count() {
+        StorageQuota.Share share =
+                new StorageQuota.Share(config.getStorage(), content.bytes, Math.max(0, config.getMaxBytes()), ids.bytes());
+        streams.quota().replace(account, counted, share);
+        counted = share;
+    }
+}

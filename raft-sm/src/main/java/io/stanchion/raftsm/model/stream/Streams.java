@@ -1,0 +1,277 @@
+package io.stanchion.raftsm.model.stream;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.AccountUsage;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamConfig.Retention;
+import io.stanchion.proto.record.ChannelRecord;
+import io.stanchion.proto.stream.StreamRow;
+import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.raftsm.model.Channel;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.ReplicaEvent;
+import io.stanchion.raftsm.model.ReplicaEvent.StreamChanged;
+import io.stanchion.raftsm.model.index.Index;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.RunIndex;
+import io.stanchion.raftsm.model.row.StoreTotals;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The streams of all accounts. They have a namespace of their own, and the limits of NATS Streaming's channels do not apply to them. Owned by the
+ * apply thread.
+ */
+public final class Streams {
+    /** The greatest first sequence. Leaves room for more messages than a stream can ever get. */
+    private static final long FIRST_SEQUENCE_MAX = 1L << 62;
+
+    /** A check for overlapping subjects that needs more comparisons would hold up apply for too long. */
+    private static final long COMPARISONS_MAX = 10_000_000;
+
+    private final ChangeLog changeLog;
+    private final RunIndex runs;
+    private final LongSupplier ids;
+    private final TreeMap<Long, Stream> byId = new TreeMap<>();
+    private final TreeMap<Name, Stream> byName = new TreeMap<>();
+    private final StorageQuota quota = new StorageQuota();
+    private final StoreTotals totals = new StoreTotals();
+    private List<ReplicaEvent> events = List.of();
+    private Work work = Work.ofEntry();
+    private long overheadBytes;
+
+    private record Name(String account, String name) implements Comparable<Name> {
+        @Override
+        public int compareTo(Name other) {
+            int order = account.compareTo(other.account);
+            return order != 0 ? order : name.compareTo(other.name);
+        }
+    }
+
+    /** @param ids gives IDs that no channel has had */
+    public Streams(ChangeLog changeLog, RunIndex runs, LongSupplier ids) {
+        this.changeLog = changeLog;
+        this.runs = runs;
+        this.ids = ids;
+    }
+
+    public @Nullable Stream get(String account, String name) {
+        return byName.get(new Name(account, name));
+    }
+
+    public @Nullable Stream byId(long channelId) {
+        return byId.get(channelId);
+    }
+
+    /** The oldest first. */
+    public Collection<Stream> all() {
+        return byId.values();
+    }
+
+    /** The streams of an account, ordered by name. */
+    public Collection<Stream> of(String account) {
+        return byName.subMap(new Name(account, ""), new Name(account + '\0', "")).values();
+    }
+
+    public AccountUsage usage(String account) {
+        int consumers = 0;
+        for (Stream stream : of(account)) {
+            consumers += stream.consumers().count();
+        }
+        return quota.usage(account).setConsumers(consumers).build();
+    }
+
+    /** The size of the messages of all streams. */
+    public long bytes() {
+        return totals.bytes();
+    }
+
+    /**
+     * How much more {@link #bytes} has counted for the messages that were appended since the restore than their records take. The store needs
+     * it to tell how much was deleted. Not replicated.
+     */
+    public long overheadBytes() {
+        return overheadBytes;
+    }
+
+    void addOverhead(long bytes) {
+        overheadBytes += bytes;
+    }
+
+    /** What the present entry may still do. */
+    public Work work() {
+        return work;
+    }
+
+    public void beginEntry() {
+        work = Work.ofEntry();
+    }
+
+    /** Adds a channel whose row has a stream. */
+    public void restore(long id, ChannelRecord stored) {
+        Owner creator = Owner.of(stored.getName(), stored.getUser(), stored.getSource());
+        Channel channel = new Channel(changeLog, runs, totals, id, stored.getName(), creator, stored.getIncarnation());
+        channel.restore(stored);
+        add(channel, stored.getStream());
+    }
+
+    private Stream add(Channel channel, StreamRow row) {
+        Stream stream = new Stream(this, channel, row);
+        channel.attach(stream);
+        byId.put(channel.id(), stream);
+        byName.put(new Name(row.getAccount(), row.getConfig().getName()), stream);
+        return stream;
+    }
+
+    /**
+     * Returns why a stream cannot have this configuration, or null if it can.
+     *
+     * @param stream null for a new one
+     */
+    public @Nullable ApiError check(String account, @Nullable Stream stream, StreamConfig wanted, JetStreamLimits limits) {
+        ApiError error = stream == null ? checkFirstSequence(wanted) : checkUpdate(stream.config(), wanted);
+        if (error == null) {
+            error = checkOverlap(account, stream, wanted);
+        }
+        if (error == null) {
+            error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
+        }
+        return error != null || stream == null ? error : stream.consumers().checkUpdate(wanted);
+    }
+
+    private static @Nullable ApiError checkFirstSequence(StreamConfig wanted) {
+        return Long.compareUnsigned(wanted.getFirstSeq(), FIRST_SEQUENCE_MAX) > 0
+                ? JetStreamError.INVALID_CONFIG.with("first sequence can not be above " + FIRST_SEQUENCE_MAX)
+                : null;
+    }
+
+    private static @Nullable ApiError checkUpdate(StreamConfig present, StreamConfig wanted) {
+        if (present.getStorage() != wanted.getStorage()) {
+            return JetStreamError.STORAGE_NOT_UPDATABLE.toProto();
+        } else if ((present.getRetention() == Retention.WORKQUEUE) != (wanted.getRetention() == Retention.WORKQUEUE)) {
+            return JetStreamError.RETENTION_NOT_UPDATABLE.toProto();
+        } else if (present.getSealed() && !wanted.getSealed()) {
+            return JetStreamError.CANNOT_UNSEAL.toProto();
+        } else if (present.getDenyDelete() && !wanted.getDenyDelete()) {
+            return JetStreamError.CANNOT_CANCEL_DENY_DELETE.toProto();
+        }
+        return present.getDenyPurge() && !wanted.getDenyPurge() ? JetStreamError.CANNOT_CANCEL_DENY_PURGE.toProto() : null;
+    }
+
+    private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, StreamConfig wanted) {
+        List<ByteString> subjects = List.copyOf(wanted.getSubjectsList().asByteStringList());
+        long comparisons = 0;
+        for (Stream other : of(account)) {
+            List<String> taken = other == stream ? List.of() : other.config().getSubjectsList();
+            comparisons += (long) taken.size() * subjects.size();
+            if (comparisons > COMPARISONS_MAX) {
+                return JetStreamError.INVALID_CONFIG.with("too many subjects in the streams of this account, use wildcards");
+            }
+            for (String text : taken) {
+                ByteString pattern = ByteString.copyFromUtf8(text);
+                if (subjects.stream().anyMatch(subject -> SubjectFilter.overlap(subject, pattern))) {
+                    return JetStreamError.SUBJECTS_OVERLAP.toProto();
+                }
+            }
+        }
+        return null;
+    }
+
+    /** The name of a stream's channel. As for any channel, it tells which account is charged. */
+    public static String channelName(String account, String name) {
+        return new QualifiedName(account, name).toString();
+    }
+
+    /** Creates a stream whose configuration has passed {@link #check}. */
+    public Stream create(String account, StreamConfig config, Owner creator, long logIndex, EffectCollector out) {
+        String name = channelName(account, config.getName());
+        Channel channel = new Channel(changeLog, runs, totals, newId(), name, creator, logIndex);
+        channel.beginAt(Math.max(1, config.getFirstSeq()));
+        StreamRow row = StreamRow.newBuilder()
+                .setAccount(account)
+                .setConfig(config)
+                .setCreatedNanos(out.timeNanos())
+                .setContent(StreamContent.emptyRow(newId(), channel.last(), 0))
+                .build();
+        Stream stream = add(channel, row);
+        stream.requestTicks(out);
+        announce(stream, config);
+        return stream;
+    }
+
+    /** Gives a stream a configuration that has passed {@link #check}. */
+    public void update(Stream stream, StreamConfig config, EffectCollector out) {
+        stream.configure(config, out);
+        if (!stream.enforce(out)) {
+            out.add(new TrimUnfinished());
+        }
+        announce(stream, config);
+    }
+
+    /** Removes the stream part of a channel that is being deleted. */
+    public void remove(Stream stream) {
+        stream.delete();
+        byId.remove(stream.channel().id());
+        byName.remove(new Name(stream.account(), stream.config().getName()));
+        announce(stream, null);
+    }
+
+    /** Removes the messages beyond the limits of all streams, or asks for another tick. Returns whether nothing is left. */
+    public boolean enforceLimits(EffectCollector out) {
+        for (Stream stream : byId.values()) {
+            if (!stream.enforce(out)) {
+                out.add(new TrimUnfinished());
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Tells a new leader which ticks the streams need. */
+    public void beginTerm(EffectCollector out) {
+        for (Stream stream : byId.values()) {
+            stream.channel().markAllDeliverable();
+            stream.requestTicks(out);
+            if (stream.isBeyondLimits(out)) {
+                out.add(new TrimUnfinished());
+            }
+        }
+    }
+
+    private void announce(Stream stream, @Nullable StreamConfig config) {
+        if (events.isEmpty()) {
+            events = new ArrayList<>(2);
+        }
+        events.add(new StreamChanged(
+                stream.account(), stream.config().getName(), stream.channel().id(), config));
+    }
+
+    /** Removes and returns the events since the last call, in order. */
+    public List<ReplicaEvent> drainEvents() {
+        List<ReplicaEvent> drained = events;
+        events = List.of();
+        return drained;
+    }
+
+    Index index() {
+        return changeLog.index();
+    }
+
+    StorageQuota quota() {
+        return quota;
+    }
+
+    long newId() {
+        return ids.getAsLong();
+    }
+}

@@ -1,0 +1,52 @@
+package io.stanchion.raftsm.model.stream;
+
+/**
+ * Limits how much one entry, or one step of a reader, does in the index, so that neither holds up apply for long. It counts rows and messages,
+ * never cache misses or time, so all replicas stop at the same point.
+ */
+public final class Work {
+    /** The result of a query that has run out of work. */
+    public static final long UNFINISHED = -1;
+
+    // The costs are relative to looking at one message in memory.
+    static final int MESSAGE = 1;
+    static final int SCANNED_ROW = 8;
+    static final int ROW = 64;
+
+    private static final long ENTRY_ROWS = 2_000;
+    private static final long STEP_ROWS = 128;
+
+    private long left;
+
+    private Work(long left) {
+        this.left = left;
+    }
+
+    /** For all commands of an entry together. Apply decides by this number, so changing it needs a new feature level. */
+    static Work ofEntry() {
+        return new Work(ENTRY_ROWS * ROW);
+    }
+
+    /** For a reader that holds up apply. */
+    public static Work step() {
+        return new Work(STEP_ROWS * ROW);
+    }
+
+    /** For a reader with a read view. */
+    public static Work unlimited() {
+        return new Work(Long.MAX_VALUE);
+    }
+
+    boolean isLeft() {
+        return left > 0;
+    }
+
+    void spend(long cost) {
+        left -= cost;
+    }
+
+    /** Allows more work, also if earlier commands have spent more than there was. */
+    void grant(long more) {
+        left = Math.max(0, left) + more;
+    }
+}
