@@ -1,10 +1,10 @@
 package io.stanchion.raftsm;
-import io.stanchion.raftsm.model.index.IndexStore;
-import io.stanchion.raftsm.model.index.IndexKey;
-import io.stanchion.raftsm.model.index.Index;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.index.Index;
+import io.stanchion.raftsm.model.index.IndexKey;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.RunIndex;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A store that keeps all it is given in memory, and insists on being given it properly. */
 public final class MemoryStore implements RunIndex, IndexStore {
- private final TreeMap<IndexKey, ByteString> index = new TreeMap<>();
+    private final TreeMap<IndexKey, ByteString> index = new TreeMap<>();
     private final Map<Changes.Table, TreeMap<String, Changes.Row>> tables = new TreeMap<>();
     private final Map<Long, NavigableMap<Long, Changes.PutRun>> channels = new TreeMap<>();
 
@@ -41,7 +41,9 @@ public final class MemoryStore implements RunIndex, IndexStore {
 
     private void write(Index.Writes writes) {
         writes.rows().forEach(row -> index.compute(row.key(), (key, former) -> row.value()));
-        writes.droppedSpaces().forEach(space -> index.subMap(IndexKey.startOf(space), IndexKey.startOf(space + 1)).clear());
+        writes.droppedSpaces()
+                .forEach(space -> index.subMap(IndexKey.startOf(space), IndexKey.startOf(space + 1))
+                        .clear());
     }
 
     public int indexRows() {
@@ -56,7 +58,11 @@ public final class MemoryStore implements RunIndex, IndexStore {
     @Override
     public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max) {
         NavigableMap<IndexKey, ByteString> range = index.subMap(from, true, to, false);
-        return (order == Order.ASCENDING ? range : range.descendingMap()).entrySet().stream().limit(max).map(row -> new Entry(row.getKey(), row.getValue())).toList();
+        return (order == Order.ASCENDING ? range : range.descendingMap())
+                .entrySet().stream()
+                        .limit(max)
+                        .map(row -> new Entry(row.getKey(), row.getValue()))
+                        .toList();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.budget;
-import io.stanchion.proto.jetstream.StreamSource;
-import io.stanchion.proto.jetstream.StreamConfig;
 
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
 import java.util.List;
 
 /**
@@ -72,7 +72,10 @@ public final class MemoryCost {
 
     /** Of the part of a channel that only a stream has. Its index is not on the heap. */
     public static long ofStream(StreamConfig config) {
-        long elements = (long) config.getSubjectsCount() + config.getMetadataCount() + config.getPlacement().getTagsCount() + config.getMirror().getSubjectTransformsCount();
+        long elements = (long) config.getSubjectsCount()
+                + config.getMetadataCount()
+                + config.getPlacement().getTagsCount()
+                + config.getMirror().getSubjectTransformsCount();
         for (StreamSource source : config.getSourcesList()) {
             elements += 1 + source.getSubjectTransformsCount();
         }

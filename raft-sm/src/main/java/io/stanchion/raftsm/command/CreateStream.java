@@ -21,10 +21,12 @@ public record CreateStream(String account, StreamConfig config, Owner creator) i
         Stream known = state.streams().get(account, config.getName());
         if (known != null) {
             return known.config().equals(config)
-                    ? StreamReplies.of(StreamReplies.describe(known).setExisted(true).build(), out)
+                    ? StreamReplies.of(
+                            StreamReplies.describe(known).setExisted(true).build(), out)
                     : StreamReplies.error(JetStreamError.STREAM_NAME_IN_USE.toProto());
         }
-        ApiError error = state.streams().check(account, null, config, state.settings().jetStream());
+        ApiError error =
+                state.streams().check(account, null, config, state.settings().jetStream());
         if (error != null) {
             return StreamReplies.error(error);
         }

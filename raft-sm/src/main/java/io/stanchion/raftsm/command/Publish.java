@@ -17,7 +17,8 @@ import java.util.List;
  *
  * @param publisher who is charged for the memory of a large message
  */
-public record Publish(String account, String name, Owner publisher, ByteString records, List<PublishConditions> conditions)
+public record Publish(
+        String account, String name, Owner publisher, ByteString records, List<PublishConditions> conditions)
         implements Command, AppendLarge.Message {
     public static String check(PublishProto proto) {
         int count = StreamRecords.count(proto.getRecords());
@@ -45,7 +46,8 @@ public record Publish(String account, String name, Owner publisher, ByteString r
             return StreamReplies.SEALED;
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        return StreamReplies.of(stream.publish(records, conditions, state.settings().jetStream(), out), out);
+        return StreamReplies.of(
+                stream.publish(records, conditions, state.settings().jetStream(), out), out);
     }
 
     @Override

@@ -13,7 +13,10 @@ public record PurgeStream(String account, String name, PurgeProto request) imple
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(account, name);
-        if (stream == null || (request.hasResume() && request.getResume().getChannelId() != stream.channel().id())) {
+        if (stream == null
+                || (request.hasResume()
+                        && request.getResume().getChannelId()
+                                != stream.channel().id())) {
             return StreamReplies.NOT_FOUND;
         } else if (stream.config().getSealed()) {
             return StreamReplies.SEALED;

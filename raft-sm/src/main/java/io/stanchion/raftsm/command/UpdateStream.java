@@ -18,7 +18,8 @@ public record UpdateStream(String account, StreamConfig config) implements Comma
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
         }
-        ApiError error = state.streams().check(account, stream, config, state.settings().jetStream());
+        ApiError error =
+                state.streams().check(account, stream, config, state.settings().jetStream());
         if (error != null) {
             return StreamReplies.error(error);
         }

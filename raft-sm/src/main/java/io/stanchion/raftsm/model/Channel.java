@@ -1,7 +1,4 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.model.row.StoreTotals;
-import io.stanchion.raftsm.model.row.ChannelMessages;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.ImportedProto;
@@ -15,11 +12,13 @@ import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.ChannelMessages;
 import io.stanchion.raftsm.model.row.ChannelRuns;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.RunIndex;
-import io.stanchion.raftsm.model.row.RunIndex.Run;
+import io.stanchion.raftsm.model.row.StoreTotals;
 import io.stanchion.raftsm.model.row.StoredRow;
+import io.stanchion.raftsm.model.stream.Stream;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -30,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class Channel extends StoredRow {
     /** Most runs that one entry may delete. The rest is left to later entries, because a long entry would delay everything. */
     static final int RUNS_DROPPED_MAX = 10_000;
-
-    
 
     private final long id;
     private final String name;
@@ -219,8 +216,8 @@ public final class Channel extends StoredRow {
 
     /** Stores a run, and leaves it to the caller to enforce the limits and to notify the leader. */
     public void store(int count, long timestampNanos, ByteString records, EffectCollector out) {
- messages.append(count, timestampNanos, records);
-if (out.isDelivering()) {
+        messages.append(count, timestampNanos, records);
+        if (out.isDelivering()) {
             deliverable = last();
         }
         touch(out.activeNanos());
@@ -232,7 +229,8 @@ if (out.isDelivering()) {
     }
 
     void restoredUntil(long timestampNanos) {
-        restored = restored.toBuilder().setUntil(last()).setNanos(timestampNanos).build();
+        restored =
+                restored.toBuilder().setUntil(last()).setNanos(timestampNanos).build();
         changed();
     }
 
@@ -251,11 +249,11 @@ if (out.isDelivering()) {
 
     /** Sets the next sequence of an empty channel. An imported channel need not start at 1. */
     public void beginAt(long sequence) {
- messages.beginAt(sequence);
- deliverable = last();
- }
+        messages.beginAt(sequence);
+        deliverable = last();
+    }
 
-/** Deletes messages beyond the limits. Returns false if the rest is left to the next tick. */
+    /** Deletes messages beyond the limits. Returns false if the rest is left to the next tick. */
     public boolean enforce(EffectCollector out) {
         boolean isFinished = enforce(RUNS_DROPPED_MAX, out) > 0;
         if (!isFinished) {
@@ -322,10 +320,10 @@ if (out.isDelivering()) {
 
     /** The first stored message with this timestamp or a later one; last + 1 if there is none. */
     long firstSince(long timestampNanos) {
- return messages.firstSince(timestampNanos);
- }
+        return messages.firstSince(timestampNanos);
+    }
 
-// Readers
+    // Readers
 
     /** All subscriptions, offline durables included, the oldest first. */
     public Collection<Subscription> subscriptions() {
@@ -376,9 +374,9 @@ if (out.isDelivering()) {
     @Override
     protected void drainTrims(List<Changes.Trim> trims) {
         messages.drainTrims(trims);
- }
+    }
 
-@Override
+    @Override
     protected Changes.Table table() {
         return Changes.Table.CHANNELS;
     }
@@ -390,12 +388,11 @@ if (out.isDelivering()) {
 
     @Override
     protected ByteString value() {
-        ChannelRecord.Builder row = messages.toRecord().setName(name)
+        ChannelRecord.Builder row = messages.toRecord()
+                .setName(name)
                 .setIncarnation(incarnation)
-                
                 .setActiveNanos(activeNanos)
                 .setLimited(limited)
-                
                 .setUser(charge.owner().user())
                 .setSource(charge.owner().source())
                 .setUndelivered(last() - deliverable);
@@ -406,8 +403,8 @@ if (out.isDelivering()) {
             row.setOwnLimits(ownLimits);
         }
         if (stream != null) {
- row.setStream(stream.toRow());
- }
- return row.build().toByteString();
+            row.setStream(stream.toRow());
+        }
+        return row.build().toByteString();
     }
 }

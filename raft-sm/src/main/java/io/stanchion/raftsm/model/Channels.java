@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import java.util.Collection;
 import java.util.TreeMap;

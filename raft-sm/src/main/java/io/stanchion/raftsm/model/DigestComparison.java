@@ -1,10 +1,10 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.stream.Streams;
 
 import io.stanchion.raftsm.model.ReplicaEvent.DigestReported;
 import io.stanchion.raftsm.model.ReplicaEvent.DigestTaken;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.model.stream.Streams;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +16,7 @@ public final class DigestComparison {
     private final ChangeLog changeLog;
     private final MachineHeader header;
     private final Channels channels;
- private final Streams streams;
+    private final Streams streams;
     private List<ReplicaEvent> observations = List.of();
     private long lastRound;
     private long changes;
@@ -25,7 +25,7 @@ public final class DigestComparison {
         this.changeLog = changeLog;
         this.header = header;
         this.channels = channels;
- this.streams = streams;
+        this.streams = streams;
     }
 
     /**
@@ -52,7 +52,7 @@ public final class DigestComparison {
             header.digestsSince = index;
             header.changed();
             channels.all().forEach(channel -> channel.messages().beginChain());
- streams.all().forEach(stream -> stream.channel().messages().beginChain());
+            streams.all().forEach(stream -> stream.channel().messages().beginChain());
         }
     }
 

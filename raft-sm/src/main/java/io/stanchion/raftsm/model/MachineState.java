@@ -1,8 +1,4 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.stream.Streams;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.model.row.StoreTotals;
-import io.stanchion.raftsm.model.index.IndexStore;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
@@ -18,7 +14,7 @@ import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
 import io.stanchion.raftsm.effect.Effect.TermBegun;
-import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
@@ -28,13 +24,13 @@ import io.stanchion.raftsm.model.producer.ProducerState;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Digest;
-import io.stanchion.raftsm.model.row.Fingerprint;
 import io.stanchion.raftsm.model.row.LargeMessages;
-import io.stanchion.raftsm.model.row.RollingDigest;
 import io.stanchion.raftsm.model.row.RunIndex;
+import io.stanchion.raftsm.model.row.StoreTotals;
 import io.stanchion.raftsm.model.row.StoredRow;
+import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.stream.Streams;
 import io.stanchion.raftsm.model.version.LogOrigin;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -55,7 +51,7 @@ public final class MachineState {
     private final Sessions sessions = new Sessions();
     private final InactivityTimers inactivityTimers;
     private final Subscriptions subscriptions;
- private final Streams streams;
+    private final Streams streams;
     private final TreeMap<String, ProducerState> gateways = new TreeMap<>();
     private final DigestComparison comparison;
 
@@ -119,9 +115,9 @@ public final class MachineState {
     /** Computes the digest from all rows. Slow; used to check {@link DigestComparison#digest}, which is updated with each change. */
     public Digest digest() {
         return StateRows.digestOf(this);
- }
+    }
 
-/** All rows of the present state. */
+    /** All rows of the present state. */
     public List<Changes.Row> rows() {
         return StateRows.of(this).stream().map(StoredRow::row).toList();
     }
@@ -145,10 +141,10 @@ public final class MachineState {
      */
     public long advanceClock(long term, long nanos) {
         streams.beginEntry();
- return header.advanceClock(term, nanos);
- }
+        return header.advanceClock(term, nanos);
+    }
 
-public long clockNanos() {
+    public long clockNanos() {
         return header.clockNanos;
     }
 
@@ -253,9 +249,9 @@ public long clockNanos() {
      */
     public boolean enforceLimits(Collection<Channel> limited, EffectCollector out) {
         return Channels.enforceLimits(limited, out);
- }
+    }
 
-/** Lets the leader of this term deliver, and returns effects with all the state that it needs. */
+    /** Lets the leader of this term deliver, and returns effects with all the state that it needs. */
     public EffectCollector beginTerm(long term, long timeNanos) {
         boolean isRepeated = header.deliveringTerm == term;
         header.deliveringTerm = term;
@@ -273,7 +269,7 @@ public long clockNanos() {
             inactivityTimers.arm(channel, out);
         }
         streams.beginTerm(out);
- if (header.patternLimits.includeAge() || channels.all().stream().anyMatch(Channel::hasOwnAgeLimit)) {
+        if (header.patternLimits.includeAge() || channels.all().stream().anyMatch(Channel::hasOwnAgeLimit)) {
             out.add(new MessagesExpire());
         }
         return out;
@@ -404,7 +400,7 @@ public long clockNanos() {
     /** Deletes a channel with its messages and subscriptions. */
     public void deleteChannel(Channel channel, EffectCollector out) {
         delete(channel);
- channels.remove(channel);
+        channels.remove(channel);
         out.add(new ChannelDeleted(channel.name(), channel.id()));
     }
 
@@ -486,10 +482,10 @@ public long clockNanos() {
     }
 
     Collection<ProducerState> producerStates() {
- return gateways.values();
- }
+        return gateways.values();
+    }
 
- void restored(String gateway, GatewayRecord stored) {
+    void restored(String gateway, GatewayRecord stored) {
         gateways.put(gateway, new ProducerState(changeLog, gateway, stored));
     }
 }

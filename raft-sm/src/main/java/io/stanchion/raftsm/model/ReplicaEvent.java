@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.model;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.jetstream.StreamConfig;
 
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.model.row.Digest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** An event that this node must learn about its own replica, on followers too. The replicated state does not depend on it. */
 public sealed interface ReplicaEvent {
@@ -15,7 +15,8 @@ public sealed interface ReplicaEvent {
      *
      * @param config null if it was deleted
      */
-    record StreamChanged(String account, String name, long id, @Nullable StreamConfig config) implements ReplicaEvent {}
+    record StreamChanged(
+            String account, String name, long id, @Nullable StreamConfig config) implements ReplicaEvent {}
 
     /**
      * This replica has applied the entry at which all replicas are compared.

@@ -1,6 +1,4 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.row.StoredRow;
-import io.stanchion.raftsm.model.index.IndexStore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -15,11 +13,13 @@ import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
 import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.ChunkedData;
 import io.stanchion.raftsm.model.row.CorruptRowException;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.RunIndex;
+import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,8 +70,8 @@ final class StateLoader {
             throw new CorruptRowException(e);
         }
         state.restoreLimits();
-        channelIds.forEach((id, channelId) ->
-                channelOf.put(id, existing(state.channelById(channelId), "channel of", id)));
+        channelIds.forEach(
+                (id, channelId) -> channelOf.put(id, existing(state.channelById(channelId), "channel of", id)));
         Map<Long, Consumer> consumers = restoreConsumers();
         Map<Long, Subscription> restored = restoreSubscriptions(consumers);
         groups.forEach((id, stored) -> {
@@ -103,10 +103,10 @@ final class StateLoader {
     }
 
     private void readChannel(long id, ChannelRecord stored) {
- if (stored.hasStream()) {
- state.streams().restore(id, stored);
- return;
- }
+        if (stored.hasStream()) {
+            state.streams().restore(id, stored);
+            return;
+        }
         Owner creator = Owner.of(stored.getName(), stored.getUser(), stored.getSource());
         Channel channel = new Channel(
                 state.changeLog(),

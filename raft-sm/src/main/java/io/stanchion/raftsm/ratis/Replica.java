@@ -1,6 +1,4 @@
 package io.stanchion.raftsm.ratis;
-import io.stanchion.raftsm.store.stream.StreamReader;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -20,13 +18,14 @@ import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.RunStore;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.Throttle;
+import io.stanchion.raftsm.store.stream.StreamReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,9 +43,9 @@ final class Replica {
     private final Runnable snapshotDue;
 
     /** Held while an entry changes the model. */
- private final Lock changing;
+    private final Lock changing;
 
-private final ChangeFeed feed;
+    private final ChangeFeed feed;
 
     private volatile MachineTotals totals;
     private volatile long clockNanos;
@@ -78,7 +77,7 @@ private final ChangeFeed feed;
                 failure -> onWriteFailure(setup.role(), isStopping.getAsBoolean(), failure));
         store.runs().keepForDelivery(mayDeliver);
         state = store.machine();
- changing = store.changing();
+        changing = store.changing();
         feed = new ChangeFeed(state, changing, position().index());
         totals = state.totals();
         clockNanos = state.clockNanos();
@@ -120,7 +119,9 @@ private final ChangeFeed feed;
     private List<ReplicaEvent> drainEvents() {
         List<ReplicaEvent> ofDigests = state.comparison().drain();
         List<ReplicaEvent> ofStreams = state.streams().drainEvents();
-        return ofStreams.isEmpty() ? ofDigests : Stream.concat(ofStreams.stream(), ofDigests.stream()).toList();
+        return ofStreams.isEmpty()
+                ? ofDigests
+                : Stream.concat(ofStreams.stream(), ofDigests.stream()).toList();
     }
 
     private BatchApplier.Result change(long term, long index, Batch batch, int bytes) {
@@ -128,8 +129,8 @@ private final ChangeFeed feed;
         try {
             feed.onChanged(index);
             BatchApplier.Result result = BatchApplier.apply(term, index, batch, state);
- store.takeRuns(state, bytes);
- return result;
+            store.takeRuns(state, bytes);
+            return result;
         } finally {
             changing.unlock();
         }
@@ -255,10 +256,10 @@ private final ChangeFeed feed;
     }
 
     StreamReader streams() {
- return store.streams();
- }
+        return store.streams();
+    }
 
- RunStore runs() {
+    RunStore runs() {
         return store.runs();
     }
 

@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.ratis;
-import io.stanchion.raftsm.store.stream.StreamReader;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -17,6 +16,7 @@ import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.Throttle;
 import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.stream.StreamReader;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
@@ -428,11 +428,11 @@ public final class StanchionStateMachine extends BaseStateMachine {
     }
 
     /** The streams of the database that is open now. */
- public StreamReader streams() {
- return running().streams();
- }
+    public StreamReader streams() {
+        return running().streams();
+    }
 
- /** The changes of the database that is open now. A leader keeps its database for the whole term. */
+    /** The changes of the database that is open now. A leader keeps its database for the whole term. */
     public ChangeFeed feed() {
         return running().feed();
     }

@@ -1,29 +1,34 @@
 package io.stanchion.raftsm.store;
-import io.stanchion.raftsm.store.codec.RunValue;
-import java.util.BitSet;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import io.stanchion.raftsm.model.index.Index;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.raftsm.model.index.Index;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.store.codec.RunReference;
+import io.stanchion.raftsm.store.codec.RunValue;
 import io.stanchion.raftsm.store.codec.TableKeys;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /** The changes of one or more consecutive entries, with the position of the last one. Written atomically. */
-record ApplyBatch(List<PutRun> runs, List<Changes.Holes> holes, List<Changes.Trim> trims, List<Changes.Row> rows, Index.Writes index, LogPosition position) {
+record ApplyBatch(
+        List<PutRun> runs,
+        List<Changes.Holes> holes,
+        List<Changes.Trim> trims,
+        List<Changes.Row> rows,
+        Index.Writes index,
+        LogPosition position) {
     /** A batch that does not concern streams. */
     ApplyBatch(List<PutRun> runs, List<Changes.Trim> trims, List<Changes.Row> rows, LogPosition position) {
         this(runs, List.of(), trims, rows, Index.Writes.NONE, position);
     }
 
     private record RunKey(long channelId, long first) {}
-
 
     /** Puts everything into a WriteBatch, in the order that the model asks for. */
     void writeTo(WriteBatch batch, Database database, Trimmer trimmer, RunBuffer buffer) throws RocksDBException {
@@ -64,7 +69,10 @@ record ApplyBatch(List<PutRun> runs, List<Changes.Holes> holes, List<Changes.Tri
             if (written.getValue().isEmpty()) {
                 batch.delete(database.messages(), key);
             } else {
-                buffer.put(RunValue.keepOnly(database.readRun(run.channelId, run.first), written.getValue()), database, batch);
+                buffer.put(
+                        RunValue.keepOnly(database.readRun(run.channelId, run.first), written.getValue()),
+                        database,
+                        batch);
             }
         }
     }

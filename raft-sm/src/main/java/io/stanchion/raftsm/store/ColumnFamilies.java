@@ -1,6 +1,4 @@
 package io.stanchion.raftsm.store;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.Filter;
 
 import io.stanchion.raftsm.model.row.Changes;
 import java.nio.charset.StandardCharsets;
@@ -8,11 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.Filter;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
@@ -35,22 +35,22 @@ final class ColumnFamilies implements AutoCloseable {
 
     private static final int BLOCK_BYTES = 16 << 10;
 
- /** The index is read one row at a time. */
- private static final int INDEX_BLOCK_BYTES = 4 << 10;
+    /** The index is read one row at a time. */
+    private static final int INDEX_BLOCK_BYTES = 4 << 10;
 
- /** One lookup in a hundred reads a block for a key that a table does not have. */
- private static final int BLOOM_BITS_PER_KEY = 10;
+    /** One lookup in a hundred reads a block for a key that a table does not have. */
+    private static final int BLOOM_BITS_PER_KEY = 10;
 
     private final DBOptions options;
     private final Cache blockCache;
- private final Filter bloomFilter;
+    private final Filter bloomFilter;
     private final List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
 
     ColumnFamilies(StoreSettings settings) {
         NativeLibrary.load();
         blockCache = new LRUCache(settings.blockCacheBytes());
         bloomFilter = new BloomFilter(BLOOM_BITS_PER_KEY);
- options = new DBOptions()
+        options = new DBOptions()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 // Without it, and with the WAL off, a crash may bring back messages without the position, or the
@@ -111,6 +111,6 @@ final class ColumnFamilies implements AutoCloseable {
         descriptors.forEach(descriptor -> descriptor.getOptions().close());
         options.close();
         blockCache.close();
- bloomFilter.close();
+        bloomFilter.close();
     }
 }

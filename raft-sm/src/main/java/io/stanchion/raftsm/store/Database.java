@@ -1,7 +1,4 @@
 package io.stanchion.raftsm.store;
-import io.stanchion.raftsm.store.codec.CorruptMessageException;
-import io.stanchion.raftsm.store.codec.RunReference;
-import io.stanchion.raftsm.store.stream.IndexTable;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -9,10 +6,13 @@ import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.store.SpaceReclaimer.BlobFiles;
+import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import io.stanchion.raftsm.store.codec.EncryptedCodec;
 import io.stanchion.raftsm.store.codec.PlainCodec;
+import io.stanchion.raftsm.store.codec.RunReference;
 import io.stanchion.raftsm.store.codec.StorageCodec;
 import io.stanchion.raftsm.store.codec.TableKeys;
+import io.stanchion.raftsm.store.stream.IndexTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ final class Database implements AutoCloseable {
     private final Map<Changes.Table, ColumnFamilyHandle> tables = new EnumMap<>(Changes.Table.class);
     private final ColumnFamilyHandle messages;
     private final ColumnFamilyHandle blobs;
- private final IndexTable index;
+    private final IndexTable index;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReentrantReadWriteLock lifetime = new ReentrantReadWriteLock();
     private boolean closed;
@@ -82,7 +82,7 @@ final class Database implements AutoCloseable {
         }
         messages = handles.get(tables.size());
         blobs = handles.get(tables.size() + 1);
- index = new IndexTable(rocks, handles.get(tables.size() + 2), codec, this::use);
+        index = new IndexTable(rocks, handles.get(tables.size() + 2), codec, this::use);
     }
 
     /**

@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.store;
-import org.rocksdb.Snapshot;
 
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
@@ -15,6 +14,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 
 /** Walks the written runs of one channel. It pins files and memtables: close it soon. */
 final class RunCursor implements AutoCloseable {
@@ -26,21 +26,22 @@ final class RunCursor implements AutoCloseable {
     private final Slice end;
     private final ReadOptions options;
     private final RocksIterator runs;
- private final @Nullable Snapshot snapshot;
+    private final @Nullable Snapshot snapshot;
     private final byte[] header = new byte[RunValue.HEADER_LENGTH];
 
     /** Created for the first blob that is read. Each move of it reads a blob from disk. */
     private @Nullable RocksIterator blobs;
 
     /** @param snapshot released when this cursor is closed */
- RunCursor(
+    RunCursor(
             RocksDB rocks,
             ColumnFamilyHandle messages,
             ColumnFamilyHandle blobFamily,
             StorageCodec codec,
             long channelId,
-            long readaheadBytes, @Nullable Snapshot snapshot) {
- this.snapshot = snapshot;
+            long readaheadBytes,
+            @Nullable Snapshot snapshot) {
+        this.snapshot = snapshot;
         this.rocks = rocks;
         this.blobFamily = blobFamily;
         this.codec = codec;
@@ -50,7 +51,8 @@ final class RunCursor implements AutoCloseable {
         options = new ReadOptions()
                 .setIterateLowerBound(start)
                 .setIterateUpperBound(end)
-                .setSnapshot(snapshot).setReadaheadSize(readaheadBytes);
+                .setSnapshot(snapshot)
+                .setReadaheadSize(readaheadBytes);
         runs = rocks.newIterator(messages, options);
     }
 
@@ -131,8 +133,8 @@ final class RunCursor implements AutoCloseable {
         options.close();
         start.close();
         end.close();
- if (snapshot != null) {
- rocks.releaseSnapshot(snapshot);
- }
+        if (snapshot != null) {
+            rocks.releaseSnapshot(snapshot);
+        }
     }
 }

@@ -339,7 +339,8 @@ public final class RunStore implements RunIndex, MessageReader {
 
     private List<PutRun> writtenPage(StoredChannel channel, long channelId, long next, long end) {
         if (channel.mayHaveHoles()) {
-            return pageWithHoles(channelId, next, Math.min(Math.min(end, channel.last()), channel.recentAfter(next) - 1));
+            return pageWithHoles(
+                    channelId, next, Math.min(Math.min(end, channel.last()), channel.recentAfter(next) - 1));
         }
         List<PutRun> page = new ArrayList<>();
         long bytes = 0;
@@ -384,7 +385,8 @@ public final class RunStore implements RunIndex, MessageReader {
                 long holeEnd = more ? Math.min(end + 1, cursor.run().first()) : end + 1;
                 PutRun run = holeEnd > expected ? hole(channelId, expected, holeEnd) : cursor.read();
                 if (run == null) {
-                    throw new CorruptMessageException("the blob of message " + expected + " of channel " + channelId + " is missing");
+                    throw new CorruptMessageException(
+                            "the blob of message " + expected + " of channel " + channelId + " is missing");
                 }
                 page.add(run);
                 bytes += StoredChannel.bytesOf(run);

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.store;
-import java.util.List;
 
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -181,7 +181,8 @@ final class SpaceReclaimer implements AutoCloseable {
     private void dropTrimmed(long trimmedBytes, long storedBytes) throws RocksDBException {
         writer.deleteTrimmed().join();
         database.compact(database.blobs(), compaction);
-        for (ColumnFamilyHandle family : List.of(database.messages(), database.index().family())) {
+        for (ColumnFamilyHandle family :
+                List.of(database.messages(), database.index().family())) {
             long tableBytes = database.tableBytes(family);
             if (tableBytes <= 2 * trimmedBytes && hasRoomToRewrite(Math.min(tableBytes, storedBytes))) {
                 database.compact(family, compaction);

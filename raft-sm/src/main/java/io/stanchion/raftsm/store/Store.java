@@ -1,16 +1,14 @@
 package io.stanchion.raftsm.store;
-import io.stanchion.raftsm.model.Channel;
-import io.stanchion.raftsm.store.stream.StreamReader;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.Lock;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.CorruptRowException;
+import io.stanchion.raftsm.store.stream.StreamReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -50,7 +50,7 @@ public final class Store implements AutoCloseable {
     private final RunStore runs;
     private final MachineState machine;
     private final StreamReader streams;
- private final StoreWriter writer;
+    private final StoreWriter writer;
     private final Checkpoints checkpoints;
     private final SpaceReclaimer reclaimer;
     private final long unwrittenBytesMax;
@@ -77,7 +77,7 @@ public final class Store implements AutoCloseable {
         runs = new RunStore(database, settings);
         machine = restore(database, runs);
         streams = new StreamReader(machine, changing, database.index(), runs);
- checkpoints = new Checkpoints(directory.resolve("serve"));
+        checkpoints = new Checkpoints(directory.resolve("serve"));
         unwrittenBytesMax = settings.unwrittenBytesMax();
         Trimmer trimmer = new Trimmer(database, runs, settings.trimMessages());
         channelsOf(machine).forEach(channel -> trimmer.restore(channel.id(), channel.first()));
@@ -130,8 +130,10 @@ public final class Store implements AutoCloseable {
         try {
             HeapCheck.check(MachineState.memoryBytesOf(database.rows(Changes.Table.META)));
             MachineState machine = MachineState.restore(runs, database.index(), database.rows());
- channelsOf(machine).forEach(channel -> runs.restore(channel.id(), channel.first(), channel.last()));
- machine.streams().all().forEach(stream -> runs.allowHoles(stream.channel().id()));
+            channelsOf(machine).forEach(channel -> runs.restore(channel.id(), channel.first(), channel.last()));
+            machine.streams()
+                    .all()
+                    .forEach(stream -> runs.allowHoles(stream.channel().id()));
             machine.largeMessages().all().forEach(data -> runs.restore(data.id(), 1, data.chunks()));
             return machine;
         } catch (CorruptRowException e) {
@@ -217,9 +219,9 @@ public final class Store implements AutoCloseable {
     }
 
     private void keep(PutRun run, MachineState state) {
- if (state.streams().byId(run.channelId()) != null) {
- runs.allowHoles(run.channelId());
- }
+        if (state.streams().byId(run.channelId()) != null) {
+            runs.allowHoles(run.channelId());
+        }
         runs.add(run);
         waiting.add(run);
         waitingBytes += StoredChannel.bytesOf(run);
@@ -228,15 +230,17 @@ public final class Store implements AutoCloseable {
 
     private SpaceReclaimer.Usage usage(MachineState state) {
         long storedBytes = storedBytes(state);
-        return new SpaceReclaimer.Usage(storedBytes, appendedBytes + state.streams().overheadBytes() - storedBytes);
+        return new SpaceReclaimer.Usage(
+                storedBytes, appendedBytes + state.streams().overheadBytes() - storedBytes);
     }
 
     private void submitChanges(MachineState state) {
         writer.awaitIdle();
         Changes changes = drain(state);
- changes.runs().forEach(run -> keep(run, state));
+        changes.runs().forEach(run -> keep(run, state));
         changes.trims().forEach(runs::trim);
-        writer.write(new ApplyBatch(waiting, changes.holes(), changes.trims(), changes.rows(), changes.index(), position));
+        writer.write(
+                new ApplyBatch(waiting, changes.holes(), changes.trims(), changes.rows(), changes.index(), position));
         reclaimer.onSubmitted(usage(state));
         waiting = new ArrayList<>();
         writingBytes = waitingBytes;

@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.store;
-import org.rocksdb.RocksDB;
 
 import io.stanchion.raftsm.store.codec.RunReference;
 import io.stanchion.raftsm.store.codec.TableKeys;
@@ -12,6 +11,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.SstFileReader;
@@ -99,9 +99,10 @@ final class StoreScrubber {
         }
     }
 
-    private void readRows(SstFileReader reader, byte[] family, BlockCacheFree options) throws RocksDBException, InterruptedException {
- boolean hasRuns = Arrays.equals(family, ColumnFamilies.MESSAGES);
- boolean isIndex = Arrays.equals(family, RocksDB.DEFAULT_COLUMN_FAMILY);
+    private void readRows(SstFileReader reader, byte[] family, BlockCacheFree options)
+            throws RocksDBException, InterruptedException {
+        boolean hasRuns = Arrays.equals(family, ColumnFamilies.MESSAGES);
+        boolean isIndex = Arrays.equals(family, RocksDB.DEFAULT_COLUMN_FAMILY);
         try (SstFileReaderIterator rows = reader.newIterator(options.reading)) {
             long bytes = 0;
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
@@ -110,8 +111,8 @@ final class StoreScrubber {
                 if (hasRuns && value.length != RunReference.LENGTH) {
                     checkRun(key, value);
                 } else if (isIndex) {
- database.codec().readIndexValue(key, value);
- }
+                    database.codec().readIndexValue(key, value);
+                }
                 bytes += key.length + value.length;
                 if (bytes >= PAGE_BYTES) {
                     throttle.acquire(bytes);

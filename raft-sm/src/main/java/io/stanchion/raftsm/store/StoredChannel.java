@@ -1,10 +1,10 @@
 package io.stanchion.raftsm.store;
-import java.util.Objects;
 
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +34,9 @@ final class StoredChannel {
     private volatile List<Run> readAhead = List.of();
 
     /** Whether runs may be missing or rewritten, as in a stream. Set before the first one is. */
- private volatile boolean mayHaveHoles;
+    private volatile boolean mayHaveHoles;
 
- StoredChannel(long first, long last) {
+    StoredChannel(long first, long last) {
         this.first = first;
         this.last = last;
     }

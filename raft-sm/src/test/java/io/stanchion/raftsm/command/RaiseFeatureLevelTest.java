@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.command;
-import io.stanchion.raftsm.model.index.IndexStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.version.NewerVersionException;

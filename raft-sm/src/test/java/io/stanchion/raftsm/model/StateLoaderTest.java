@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.index.IndexStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
 import io.stanchion.raftsm.MemoryStore;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.CorruptRowException;
 import io.stanchion.raftsm.model.row.RowKeys;

@@ -1,5 +1,4 @@
 package io.stanchion.node.delivery;
-import io.stanchion.raftsm.model.index.IndexStore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -15,6 +14,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.store.codec.MessageReader;

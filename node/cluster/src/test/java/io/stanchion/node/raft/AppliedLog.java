@@ -1,5 +1,4 @@
 package io.stanchion.node.raft;
-import io.stanchion.raftsm.model.index.IndexStore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -8,6 +7,7 @@ import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.RunIndex;
 import java.util.ArrayList;

@@ -57,7 +57,7 @@ public final class BatchApplier {
             Command command = CommandCodec.decode(proto);
             Outcome outcome = applyUnlessStale(proto, command, batch, context, state);
             state.changeLog().index().commit();
- if (command.mayChange()) {
+            if (command.mayChange()) {
                 state.comparison().changed();
             }
             replies.addReplies(outcome.reply());

@@ -113,6 +113,7 @@ final class CommandCodec {
             case END_IMPORT -> new EndImport();
             case IMPORT_MESSAGES -> withUpload(proto, ImportMessages.from(proto.getImportMessages()));
             case IMPORT_DURABLE -> ImportDurable.from(proto.getImportDurable());
+            case STREAM -> StreamCodec.decode(proto);
             case COMMAND_NOT_SET, PUT_CONSUMER, DELETE_CONSUMER ->
                 throw new IllegalStateException("a command in the log that this version does not know");
         };

@@ -86,7 +86,8 @@ public final class Index {
         List<R> rows = new ArrayList<>();
         for (Entry entry : undrained.scan(from, to, order, max)) {
             R cached = cached(entry.key());
-            rows.add(cached != null ? cached : load(space, entry.key(), Objects.requireNonNull(entry.value()), decoder));
+            rows.add(
+                    cached != null ? cached : load(space, entry.key(), Objects.requireNonNull(entry.value()), decoder));
         }
         return rows;
     }

@@ -111,7 +111,8 @@ final class WriteBuffer implements IndexStore {
         int pageRows = max;
         while (low.compareTo(high) < 0 && found.size() < max) {
             List<Entry> page = below.scan(low, high, order, pageRows);
-            IndexKey last = page.size() < pageRows ? null : page.get(pageRows - 1).key();
+            IndexKey last =
+                    page.size() < pageRows ? null : page.get(pageRows - 1).key();
             if (isAscending) {
                 IndexKey end = last == null ? high : last.successor();
                 merge(page, changes.subMap(low, true, end, false), 1, found, max);
@@ -121,7 +122,8 @@ final class WriteBuffer implements IndexStore {
                 merge(page, changes.subMap(start, true, high, false).descendingMap(), -1, found, max);
                 high = start;
             }
-            pageRows = Math.min(PAGE_ROWS_MAX, 4 * pageRows); // the changes have deleted rows of this page, and maybe many more
+            pageRows = Math.min(
+                    PAGE_ROWS_MAX, 4 * pageRows); // the changes have deleted rows of this page, and maybe many more
         }
         return found;
     }

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.model.row;
-import io.stanchion.raftsm.model.index.IndexStore;
-import io.stanchion.raftsm.model.index.Index;
 
 import io.stanchion.raftsm.budget.MemoryBudget;
+import io.stanchion.raftsm.model.index.Index;
+import io.stanchion.raftsm.model.index.IndexStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,7 +15,7 @@ public final class ChangeLog {
     private final List<StoredRow> listed = new ArrayList<>();
     private final List<ChannelRuns> appended = new ArrayList<>();
     private final List<ChannelRuns> shrunk = new ArrayList<>();
- private final Fingerprint fingerprint = new Fingerprint();
+    private final Fingerprint fingerprint = new Fingerprint();
     private final RollingDigest digest = new RollingDigest(fingerprint);
     private final MemoryBudget budget = new MemoryBudget();
     private final LargeMessages largeMessages = new LargeMessages(this);
@@ -64,10 +64,10 @@ public final class ChangeLog {
     }
 
     void listHoles(ChannelRuns runs) {
- shrunk.add(runs);
- }
+        shrunk.add(runs);
+    }
 
- Fingerprint fingerprint() {
+    Fingerprint fingerprint() {
         return fingerprint;
     }
 
@@ -78,16 +78,16 @@ public final class ChangeLog {
     /** Adds the changed rows to the digest. The next drain still lists them. */
     public void count() {
         index.commit();
- listed.forEach(StoredRow::count);
+        listed.forEach(StoredRow::count);
     }
 
     public Changes drain() {
         List<Changes.PutRun> runs = drainRuns();
         Index.Writes indexWrites = index.drain(); // first, because the rows of streams have the digests of the index
- List<Changes.Holes> holes = new ArrayList<>();
- shrunk.forEach(channel -> channel.drainHolesTo(holes));
- shrunk.clear();
- List<Changes.Trim> trims = new ArrayList<>();
+        List<Changes.Holes> holes = new ArrayList<>();
+        shrunk.forEach(channel -> channel.drainHolesTo(holes));
+        shrunk.clear();
+        List<Changes.Trim> trims = new ArrayList<>();
         List<Changes.Row> rows = new ArrayList<>(listed.size());
         for (StoredRow row : listed) {
             row.drainTo(trims, rows);

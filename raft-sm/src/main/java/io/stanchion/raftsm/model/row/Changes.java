@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.model.row;
-import io.stanchion.raftsm.model.index.Index;
-import java.util.BitSet;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.raftsm.model.index.Index;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.stanchion.raftsm.model.row;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.BitSet;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The runs of one channel: older ones are in the store, the newest ones wait here until the store takes them over. */
@@ -17,8 +17,8 @@ public final class ChannelRuns {
     private final long channelId;
     private final List<PutRun> waiting = new ArrayList<>();
 
- /** By the last sequence of their run; null if there were none since the last drain. */
- private @Nullable TreeMap<Long, Changes.Holes> holes;
+    /** By the last sequence of their run; null if there were none since the last drain. */
+    private @Nullable TreeMap<Long, Changes.Holes> holes;
 
     public ChannelRuns(ChangeLog changeLog, RunIndex stored, long channelId) {
         this.changeLog = changeLog;

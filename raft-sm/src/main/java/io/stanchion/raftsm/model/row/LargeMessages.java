@@ -118,7 +118,7 @@ public final class LargeMessages {
     }
 
     /** A channel has deleted its messages from {@code start} to before {@code end}. */
- void onRemoved(long channelId, long start, long end) {
+    void onRemoved(long channelId, long start, long end) {
         if (byMessage.isEmpty()) {
             return;
         }

@@ -4,7 +4,6 @@ package io.stanchion.raftsm.model.row;
 public final class StoreTotals {
     private long messages;
     private long bytes;
-    
 
     void add(long moreMessages, long moreBytes) {
         messages += moreMessages;

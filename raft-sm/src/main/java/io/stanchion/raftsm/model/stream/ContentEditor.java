@@ -72,7 +72,8 @@ final class ContentEditor {
             slices.add(source.substring(start, end));
             return slices.size() == 1
                     ? slices.get(0)
-                    : UnsafeByteOperations.unsafeWrap(ByteString.copyFrom(slices).toByteArray());
+                    : UnsafeByteOperations.unsafeWrap(
+                            ByteString.copyFrom(slices).toByteArray());
         }
     }
 
@@ -138,7 +139,8 @@ final class ContentEditor {
     }
 
     private SubjectRow addSubject(ByteString slice) {
-        ByteString subject = UnsafeByteOperations.unsafeWrap(slice.toByteArray()); // a slice would keep the whole entry in memory
+        ByteString subject =
+                UnsafeByteOperations.unsafeWrap(slice.toByteArray()); // a slice would keep the whole entry in memory
         SubjectRow row =
                 new SubjectRow(content.space, SubjectRow.key(index, content.space, subject), subject, content.last + 1);
         index.add(row);
@@ -169,7 +171,7 @@ final class ContentEditor {
         SubjectRow subject = Objects.requireNonNull(subject(run.subjectAt(sequence)));
         content.messages--;
         content.bytes -= run.sizeAt(sequence);
-        
+
         removalOf(run).offsets.set(run.offsetOf(sequence));
         boolean hasLeftRun = run.remove(sequence);
         index.changed(run);

@@ -85,8 +85,8 @@ final class Postings {
         if (run >= subject.runs[0]) {
             subject.runs = without(subject.runs, run);
             if (subject.runs.length == 0) {
-                Page newest = Objects.requireNonNull(index.first(
-                        space, key(subject, subject.firstPage), end(subject), Order.DESCENDING, Page::new));
+                Page newest = Objects.requireNonNull(
+                        index.first(space, key(subject, subject.firstPage), end(subject), Order.DESCENDING, Page::new));
                 subject.runs = newest.runs;
                 removePage(subject, newest);
             }

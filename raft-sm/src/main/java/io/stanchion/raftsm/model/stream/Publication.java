@@ -65,7 +65,8 @@ final class Publication {
         long firstSequence = editor.content().last + 1;
         int next = 0;
         for (int index = 0; record.next(); index++) {
-            boolean hasConditions = next < conditions.size() && conditions.get(next).getIndex() == index;
+            boolean hasConditions =
+                    next < conditions.size() && conditions.get(next).getIndex() == index;
             if (!record.hasSubject(subject)) {
                 subject = record.subject();
             }
@@ -209,7 +210,7 @@ final class Publication {
         }
         SubjectRow row = editor.append(subject, editor.subject(subject), size, records, start, record.end());
         subject = row.subject; // the next message is likely to have it too, and the same object is found fastest
-        
+
         if (!isNeeded) {
             editor.removeNewest();
         } else if (rollup == Rollup.SUBJECT) {

@@ -292,7 +292,7 @@ public final class Stream {
 
     /** Releases everything that this part of the channel holds. */
     void delete() {
-        
+
         streams.index().drop(content.space);
         ids.dropAll();
         streams.quota().replace(account, counted, null);
@@ -310,7 +310,7 @@ public final class Stream {
 
     /** Drops all messages at once, and returns the new content. */
     StreamContent replaceContent() {
-        
+
         streams.index().drop(content.space);
         content = new StreamContent(
                 streams.index(), StreamContent.emptyRow(streams.newId(), content.last, content.version));
@@ -324,8 +324,8 @@ public final class Stream {
     }
 
     private void count() {
-        StorageQuota.Share share =
-                new StorageQuota.Share(config.getStorage(), content.bytes, Math.max(0, config.getMaxBytes()), ids.bytes());
+        StorageQuota.Share share = new StorageQuota.Share(
+                config.getStorage(), content.bytes, Math.max(0, config.getMaxBytes()), ids.bytes());
         streams.quota().replace(account, counted, share);
         counted = share;
     }

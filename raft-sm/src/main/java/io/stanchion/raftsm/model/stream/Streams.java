@@ -80,7 +80,8 @@ public final class Streams {
 
     /** The streams of an account, ordered by name. */
     public Collection<Stream> of(String account) {
-        return byName.subMap(new Name(account, ""), new Name(account + '\0', "")).values();
+        return byName.subMap(new Name(account, ""), new Name(account + '\0', ""))
+                .values();
     }
 
     public AccountUsage usage(String account) {
@@ -138,7 +139,8 @@ public final class Streams {
      *
      * @param stream null for a new one
      */
-    public @Nullable ApiError check(String account, @Nullable Stream stream, StreamConfig wanted, JetStreamLimits limits) {
+    public @Nullable ApiError check(
+            String account, @Nullable Stream stream, StreamConfig wanted, JetStreamLimits limits) {
         ApiError error = stream == null ? checkFirstSequence(wanted) : checkUpdate(stream.config(), wanted);
         if (error == null) {
             error = checkOverlap(account, stream, wanted);
@@ -165,7 +167,9 @@ public final class Streams {
         } else if (present.getDenyDelete() && !wanted.getDenyDelete()) {
             return JetStreamError.CANNOT_CANCEL_DENY_DELETE.toProto();
         }
-        return present.getDenyPurge() && !wanted.getDenyPurge() ? JetStreamError.CANNOT_CANCEL_DENY_PURGE.toProto() : null;
+        return present.getDenyPurge() && !wanted.getDenyPurge()
+                ? JetStreamError.CANNOT_CANCEL_DENY_PURGE.toProto()
+                : null;
     }
 
     private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, StreamConfig wanted) {
@@ -175,7 +179,8 @@ public final class Streams {
             List<String> taken = other == stream ? List.of() : other.config().getSubjectsList();
             comparisons += (long) taken.size() * subjects.size();
             if (comparisons > COMPARISONS_MAX) {
-                return JetStreamError.INVALID_CONFIG.with("too many subjects in the streams of this account, use wildcards");
+                return JetStreamError.INVALID_CONFIG.with(
+                        "too many subjects in the streams of this account, use wildcards");
             }
             for (String text : taken) {
                 ByteString pattern = ByteString.copyFromUtf8(text);

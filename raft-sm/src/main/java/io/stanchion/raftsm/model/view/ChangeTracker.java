@@ -66,8 +66,12 @@ public final class ChangeTracker {
                 state.origin().firstEntryNanos(),
                 isAllChanged,
                 state.patternLimits(),
-                select(Channel.class, state.channels()).stream().filter(channel -> channel.stream() == null).toList(),
-                select(Consumer.class, state.subscriptions().consumers()).stream().filter(consumer -> consumer.channel().stream() == null).toList(),
+                select(Channel.class, state.channels()).stream()
+                        .filter(channel -> channel.stream() == null)
+                        .toList(),
+                select(Consumer.class, state.subscriptions().consumers()).stream()
+                        .filter(consumer -> consumer.channel().stream() == null)
+                        .toList(),
                 select(ClientSession.class, state.sessionTable().all()));
         isAllChanged = false;
         changed = new LinkedHashSet<>();

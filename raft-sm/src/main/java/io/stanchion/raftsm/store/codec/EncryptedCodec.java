@@ -27,13 +27,13 @@ public final class EncryptedCodec implements StorageCodec {
     private final ValueCipher rows;
     private final ValueCipher runs;
     private final ValueCipher index;
- private final NameHash names;
+    private final NameHash names;
 
     public EncryptedCodec(DataKey key) {
         rows = key.valueCipher("rows");
         runs = key.valueCipher("runs");
         index = key.valueCipher("index");
- names = key.nameHash();
+        names = key.nameHash();
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 public interface MessageReader {
     /**
      * Reads {@code first..last} in order, skipping what was trimmed meanwhile. In a stream, it skips a removed message only
- * after its space was freed, so the caller asks the stream which messages it has.
+     * after its space was freed, so the caller asks the stream which messages it has.
      *
      * @throws CorruptMessageException if a stored run fails its checksum
      */

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.store.codec;
-import com.google.protobuf.UnsafeByteOperations;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;

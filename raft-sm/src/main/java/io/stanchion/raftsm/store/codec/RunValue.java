@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.store.codec;
-import java.util.BitSet;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -7,6 +6,7 @@ import io.stanchion.proto.Records;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.zip.CRC32C;
 
 /**
@@ -97,7 +97,12 @@ public final class RunValue {
             }
             (kept.get(offset) ? records.substring(start, walk.end()) : REMOVED).copyTo(rest);
         }
-        return new PutRun(run.channelId(), run.first(), run.count(), run.timestampNanos(), UnsafeByteOperations.unsafeWrap(rest.array(), 0, rest.position()));
+        return new PutRun(
+                run.channelId(),
+                run.first(),
+                run.count(),
+                run.timestampNanos(),
+                UnsafeByteOperations.unsafeWrap(rest.array(), 0, rest.position()));
     }
 
     private static CorruptMessageException endsEarly(PutRun run, long sequence) {

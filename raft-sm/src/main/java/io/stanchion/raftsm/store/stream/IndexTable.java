@@ -50,7 +50,11 @@ public final class IndexTable implements IndexStore {
     }
 
     private IndexTable(
-            RocksDB rocks, ColumnFamilyHandle family, StorageCodec codec, Supplier<Lock> use, @Nullable Snapshot snapshot) {
+            RocksDB rocks,
+            ColumnFamilyHandle family,
+            StorageCodec codec,
+            Supplier<Lock> use,
+            @Nullable Snapshot snapshot) {
         this.rocks = rocks;
         this.family = family;
         this.codec = codec;
@@ -77,7 +81,10 @@ public final class IndexTable implements IndexStore {
             }
         }
         for (long space : writes.droppedSpaces()) {
-            batch.deleteRange(family, IndexKey.startOf(space).bytes(), IndexKey.startOf(space + 1).bytes());
+            batch.deleteRange(
+                    family,
+                    IndexKey.startOf(space).bytes(),
+                    IndexKey.startOf(space + 1).bytes());
         }
     }
 

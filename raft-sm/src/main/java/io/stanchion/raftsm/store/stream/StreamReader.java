@@ -59,7 +59,8 @@ public final class StreamReader {
 
     /** The streams of all accounts. */
     public List<StreamEntry> all() {
-        return locked(() -> state.streams().all().stream().map(StreamReader::entryOf).toList());
+        return locked(
+                () -> state.streams().all().stream().map(StreamReader::entryOf).toList());
     }
 
     public @Nullable StreamEntry find(String account, String name) {
@@ -84,13 +85,19 @@ public final class StreamReader {
      * @param subject only streams with a subject that overlaps this pattern; empty for all
      */
     public Listing<StreamInfo> list(String account, String subject, int offset, int limit) {
-        List<StreamInfo> found = locked(() -> state.streams().of(account).stream().map(Stream::info).toList()).stream()
+        List<StreamInfo> found = locked(() ->
+                        state.streams().of(account).stream().map(Stream::info).toList())
+                .stream()
                 .filter(info -> subject.isEmpty()
                         || info.getConfig().getSubjectsList().stream()
                                 .anyMatch(own -> SubjectFilter.overlap(own, subject)))
                 .toList();
         return new Listing<>(
-                found.stream().skip(Math.max(0, offset)).limit(Math.max(0, limit)).toList(), found.size());
+                found.stream()
+                        .skip(Math.max(0, offset))
+                        .limit(Math.max(0, limit))
+                        .toList(),
+                found.size());
     }
 
     /**
@@ -99,7 +106,8 @@ public final class StreamReader {
      * @param withDeleted whether to list the first holes
      * @param subjectsFilter lists one page of the subjects that match; empty for none
      */
-    public @Nullable Details details(String account, String name, boolean withDeleted, String subjectsFilter, int offset) {
+    public @Nullable Details details(
+            String account, String name, boolean withDeleted, String subjectsFilter, int offset) {
         if (!withDeleted && subjectsFilter.isEmpty()) {
             return query(() -> state.streams().get(account, name), stream -> new Details(stream.info(), 0));
         }
@@ -236,7 +244,8 @@ public final class StreamReader {
         return onReadView(() -> state.streams().byId(id), (info, content) -> query.apply(content));
     }
 
-    private <T> @Nullable T onReadView(Supplier<@Nullable Stream> lookup, BiFunction<StreamInfo, StreamContent, T> query) {
+    private <T> @Nullable T onReadView(
+            Supplier<@Nullable Stream> lookup, BiFunction<StreamInfo, StreamContent, T> query) {
         record Opened(IndexTable.ReadView view, StreamInfo info, StreamContent content) {}
         Opened opened = query(lookup, stream -> {
             IndexTable.ReadView view = table.readView();

@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.model.view;
-import io.stanchion.raftsm.model.index.IndexStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.view.ChangeTracker.Changed;
 import java.util.List;
 import org.junit.jupiter.api.Test;
