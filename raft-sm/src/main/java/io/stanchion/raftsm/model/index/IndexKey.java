@@ -26,7 +26,8 @@ public final class IndexKey implements Comparable<IndexKey> {
     }
 
     public static IndexKey of(IndexSpace space, char kind, long... numbers) {
-        ByteBuffer key = begin(space, kind, numbers.length * Long.BYTES);
+        ByteBuffer key = ByteBuffer.allocate(KIND_AT + 1 + numbers.length * Long.BYTES);
+        key.putLong(space.id()).put((byte) kind);
         for (long number : numbers) {
             key.putLong(number);
         }
@@ -34,13 +35,10 @@ public final class IndexKey implements Comparable<IndexKey> {
     }
 
     public static IndexKey of(IndexSpace space, char kind, ByteString name) {
-        ByteBuffer key = begin(space, kind, name.size());
+        ByteBuffer key = ByteBuffer.allocate(KIND_AT + 1 + name.size());
+        key.putLong(space.id()).put((byte) kind);
         name.copyTo(key);
         return new IndexKey(key.array());
-    }
-
-    private static ByteBuffer begin(IndexSpace space, char kind, int moreBytes) {
-        return ByteBuffer.allocate(KIND_AT + 1 + moreBytes).putLong(space.id()).put((byte) kind);
     }
 
     /** The smallest key after this one. */
