@@ -1,12 +1,22 @@
 package io.stanchion.raftsm.model;
 
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.model.row.Digest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** An event that this node must learn about its own replica, on followers too. The replicated state does not depend on it. */
 public sealed interface ReplicaEvent {
     /** The machine was read from its database. */
     record Opened() implements ReplicaEvent {}
+
+    /**
+     * A stream was created, updated or deleted.
+     *
+     * @param config null if it was deleted
+     */
+    record StreamChanged(
+            String account, String name, long id, @Nullable StreamConfig config) implements ReplicaEvent {}
 
     /**
      * This replica has applied the entry at which all replicas are compared.

@@ -11,6 +11,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.SstFileReader;
@@ -93,13 +94,15 @@ final class StoreScrubber {
                 reader.verifyChecksum(); // a reader of a single table cannot iterate over references to blob files
                 throttle.acquire(table.size());
             } else {
-                readRows(reader, Arrays.equals(table.columnFamilyName(), ColumnFamilies.MESSAGES), options);
+                readRows(reader, table.columnFamilyName(), options);
             }
         }
     }
 
-    private void readRows(SstFileReader reader, boolean hasRuns, BlockCacheFree options)
+    private void readRows(SstFileReader reader, byte[] family, BlockCacheFree options)
             throws RocksDBException, InterruptedException {
+        boolean hasRuns = Arrays.equals(family, ColumnFamilies.MESSAGES);
+        boolean isIndex = Arrays.equals(family, RocksDB.DEFAULT_COLUMN_FAMILY);
         try (SstFileReaderIterator rows = reader.newIterator(options.reading)) {
             long bytes = 0;
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
@@ -107,6 +110,8 @@ final class StoreScrubber {
                 byte[] value = rows.value();
                 if (hasRuns && value.length != RunReference.LENGTH) {
                     checkRun(key, value);
+                } else if (isIndex) {
+                    database.codec().readIndexValue(key, value);
                 }
                 bytes += key.length + value.length;
                 if (bytes >= PAGE_BYTES) {

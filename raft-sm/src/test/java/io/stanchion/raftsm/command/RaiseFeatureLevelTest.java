@@ -7,6 +7,7 @@ import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.version.NewerVersionException;
@@ -40,7 +41,7 @@ final class RaiseFeatureLevelTest {
                 .build();
         List<Changes.Row> rows = List.of(new Changes.Row(machine.table(), machine.key(), newer.toByteString()));
 
-        assertThatThrownBy(() -> MachineState.restore(store, rows))
+        assertThatThrownBy(() -> MachineState.restore(store, IndexStore.EMPTY, rows))
                 .isInstanceOf(NewerVersionException.class)
                 .hasMessageContaining("start this node with that version");
     }

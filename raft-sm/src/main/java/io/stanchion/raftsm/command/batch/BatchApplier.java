@@ -56,6 +56,7 @@ public final class BatchApplier {
         for (CommandProto proto : batch.getCommandsList()) {
             Command command = CommandCodec.decode(proto);
             Outcome outcome = applyUnlessStale(proto, command, batch, context, state);
+            state.changeLog().index().commit();
             if (command.mayChange()) {
                 state.comparison().changed();
             }

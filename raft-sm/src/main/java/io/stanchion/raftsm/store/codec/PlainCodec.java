@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.store.codec;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
@@ -21,6 +22,21 @@ public final class PlainCodec implements StorageCodec {
     @Override
     public Changes.Row row(Changes.Table table, ByteString storedKey, ByteString storedValue) {
         return new Changes.Row(table, storedKey, storedValue);
+    }
+
+    @Override
+    public ByteString indexKey(ByteString name, int start, int end) {
+        return name.substring(start, end);
+    }
+
+    @Override
+    public byte[] indexValue(byte[] key, ByteString value) {
+        return value.toByteArray();
+    }
+
+    @Override
+    public ByteString readIndexValue(byte[] key, byte[] storedValue) {
+        return UnsafeByteOperations.unsafeWrap(storedValue);
     }
 
     @Override
