@@ -3,6 +3,7 @@ package io.stanchion.chaos.mutant;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -71,14 +72,16 @@ final class LogMutations {
             late.addLast(changes);
             Object old = late.size() > 6 ? late.removeFirst() : null;
             Class<?> type = changes.getClass();
-            Object[] parts = new Object[4];
-            String[] names = {"runs", "trims", "rows", "position"};
-            for (int i = 0; i < names.length; i++) {
-                Method part = type.getDeclaredMethod(names[i]);
+            RecordComponent[] components = type.getRecordComponents();
+            Object[] parts = new Object[components.length];
+            Class<?>[] types = new Class<?>[components.length];
+            for (int i = 0; i < components.length; i++) {
+                Method part = components[i].getAccessor();
                 part.setAccessible(true);
-                parts[i] = i == 3 ? part.invoke(changes) : old == null ? List.of() : part.invoke(old);
+                types[i] = part.getReturnType();
+                parts[i] = types[i] != List.class ? part.invoke(changes) : old == null ? List.of() : part.invoke(old);
             }
-            Constructor<?> constructor = type.getDeclaredConstructors()[0];
+            Constructor<?> constructor = type.getDeclaredConstructor(types);
             constructor.setAccessible(true);
             changes = constructor.newInstance(parts);
         }

@@ -119,7 +119,31 @@ enum Mutant {
             "rolled-back-voter",
             1,
             300,
-            "lost-messages|replicas-agree|node");
+            "lost-messages|replicas-agree|node"),
+    READ_WITHOUT_QUORUM(
+            "io.stanchion.node.calls.TermProbes",
+            "isConfirmedBy",
+            JetStreamMutations.TrustLeadership.class,
+            "pause-leader",
+            20,
+            300,
+            "kv-linearizability"),
+    EXPECTATION_IGNORED(
+            "io.stanchion.raftsm.model.stream.Publication",
+            "checkExpectations",
+            JetStreamMutations.MeetAnyExpectation.class,
+            "kill-leader",
+            1,
+            300,
+            "kv-linearizability"),
+    MESSAGE_ID_FORGOTTEN(
+            "io.stanchion.raftsm.model.stream.MessageIds",
+            "find",
+            JetStreamMutations.ForgetIds.class,
+            "kill-leader",
+            1,
+            300,
+            "stream-deduplication");
 
     final String className;
     final String method;

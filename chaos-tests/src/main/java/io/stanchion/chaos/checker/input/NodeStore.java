@@ -8,6 +8,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,25 +87,35 @@ public record NodeStore(
                 if (channel.name().equals(LogFiller.CHANNEL)) {
                     continue;
                 }
-                List<StoredMessage> messages = new ArrayList<>();
-                store.runs()
-                        .read(
-                                channel.id(),
-                                channel.first(),
-                                channel.last(),
-                                (sequence, timestamp, record) -> messages.add(new StoredMessage(
-                                        sequence, timestamp, record.size(), stampOf(record.toByteArray()))));
+                StoredChannel stored = read(store, channel, sequence -> true);
                 if (channel.name().startsWith(DEAD)) {
-                    deadLetters.addAll(messages);
+                    deadLetters.addAll(stored.messages());
                 } else {
-                    channels.put(channel.name(), new StoredChannel(channel.first(), channel.last(), messages));
+                    channels.put(channel.name(), stored);
                 }
+            }
+            for (Stream stream : state.streams().all()) {
+                streams.put(stream.config().getName(), read(store, stream.channel(), stream.content()::contains));
             }
         }
         if (fault.get() != null) {
             throw new IOException("the store of node " + node + " can't be read", fault.get());
         }
         return new NodeStore(node, channels, streams, deadLetters, digest);
+    }
+
+    /** @param isPresent a run may still hold messages that were removed from a stream */
+    private static StoredChannel read(Store store, Channel channel, LongPredicate isPresent) {
+        List<StoredMessage> messages = new ArrayList<>();
+        store.runs()
+                .read(
+                        channel.id(),
+                        channel.first(),
+                        channel.last(),
+                        (sequence, timestamp, record) -> messages.add(
+                                new StoredMessage(sequence, timestamp, record.size(), stampOf(record.toByteArray()))));
+        messages.removeIf(message -> !isPresent.test(message.sequence()));
+        return new StoredChannel(channel.first(), channel.last(), messages);
     }
 
     private static @Nullable MessageStamp stampOf(byte[] record) {
