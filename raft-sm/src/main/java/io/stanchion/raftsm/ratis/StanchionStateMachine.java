@@ -215,12 +215,11 @@ public final class StanchionStateMachine extends BaseStateMachine {
             long begin = System.nanoTime();
             Replica.Applied applied = running().apply(entry, content(transaction));
             applyDurations.add(System.nanoTime() - begin);
-            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-            if (isAnotherLeading) {
+            // first the events: an applied index promises that this node listens on the subjects of its streams
+applied.events().forEach(setup.role()::onReplicaEvent);
+updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex()); if (isAnotherLeading) {
                 clock.observe(appliedClockNanos());
-            }
-            applied.events().forEach(setup.role()::onReplicaEvent);
-            if (leadingTerm == entry.getTerm() && !applied.effects().isEmpty()) {
+            } if (leadingTerm == entry.getTerm() && !applied.effects().isEmpty()) {
                 setup.role().onEffects(entry.getTerm(), applied.effects());
             }
             return CompletableFuture.completedFuture(Message.valueOf(RatisBytes.toRatis(applied.reply())));

@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.node.delivery.deadletter.DeadLetterRules;
 import io.stanchion.proto.command.SettingsProto;
 import java.util.concurrent.TimeUnit;
@@ -71,11 +72,15 @@ public record LeaderSettings(
 
     /** With a memory budget of at most this size. */
     LeaderSettings withMemoryCap(long bytes) {
-        if (machine.getMaxMemoryBytes() <= bytes) {
-            return this;
-        }
-        return new LeaderSettings(
-                machine.toBuilder().setMaxMemoryBytes(bytes).build(),
+        return machine.getMaxMemoryBytes() <= bytes ? this : with(machine.toBuilder().setMaxMemoryBytes(bytes).build());
+}
+
+LeaderSettings withJetStream(JetStreamSettings jetStream) {
+return jetStream.getEnabled() ? with(machine.toBuilder().setJetstream(jetStream).build()) : this;
+}
+
+private LeaderSettings with(SettingsProto changed) {
+return new LeaderSettings(changed,
                 graceMillis,
                 tickMillis,
                 heartbeatIntervalMillis,

@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.effect.Effect;
@@ -35,6 +36,7 @@ public final class Leadership implements AutoCloseable {
     // Guarded by the lock. The effective settings are derived from these fields.
     private LeaderSettings configured;
     private long memoryCapBytes = Long.MAX_VALUE;
+private JetStreamSettings jetStream = JetStreamSettings.getDefaultInstance();
 
     private final AtomicReference<@Nullable LeaderTerm> current = new AtomicReference<>();
 
@@ -82,7 +84,7 @@ public final class Leadership implements AutoCloseable {
         lock.lock();
         try {
             configured = changed;
-            use(changed.withMemoryCap(memoryCapBytes));
+            use(effective());
         } finally {
             lock.unlock();
         }
@@ -93,7 +95,7 @@ public final class Leadership implements AutoCloseable {
         lock.lock();
         try {
             memoryCapBytes = bytes;
-            LeaderSettings capped = configured.withMemoryCap(bytes);
+            LeaderSettings capped = effective();
             if (!capped.equals(settings)) {
                 log.info(
                         "STREAM: the heaps of the nodes have changed max_memory to {} MB",
@@ -105,7 +107,24 @@ public final class Leadership implements AutoCloseable {
         }
     }
 
-    private void use(LeaderSettings changed) {
+    /** Adds JetStream to the settings, like {@link #reconfigure}. The cluster must have its feature level. */
+public void configureJetStream(JetStreamSettings changed) {
+lock.lock();
+try {
+if (!changed.equals(jetStream)) {
+jetStream = changed;
+use(effective());
+}
+} finally {
+lock.unlock();
+}
+}
+
+private LeaderSettings effective() {
+return configured.withMemoryCap(memoryCapBytes).withJetStream(jetStream);
+}
+
+private void use(LeaderSettings changed) {
         settings = changed;
         LeaderTerm leading = current.get();
         if (leading != null) {

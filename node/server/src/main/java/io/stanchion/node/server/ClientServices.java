@@ -1,5 +1,10 @@
 package io.stanchion.node.server;
 
+import io.stanchion.node.calls.CallContext;
+import io.stanchion.node.calls.FollowerAnswers;
+import io.stanchion.node.server.jetstream.JetStreamNode;
+import io.stanchion.node.server.jetstream.JetStreamParts;
+import io.stanchion.node.raft.Voters;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Requests;
 import io.stanchion.gateway.core.Term;
@@ -81,7 +86,7 @@ final class ClientServices {
     private static final int FRAMES_BITS = 20;
 
     private static final long ACKS_POLL_MILLIS = 250;
-    private static final long IMPORTS_POLL_MILLIS = 1_000;
+    
 
     private final NodeConfig config;
     private final LocalReplica replica;
@@ -93,7 +98,7 @@ final class ClientServices {
     /** Completes when the classes behind the client port are loaded, if the first client should not wait for them. */
     private volatile CompletableFuture<Void> warmUp = CompletableFuture.completedFuture(null);
 
-    private volatile Set<String> configuredAccounts;
+    
 
     /** The accounts with streaming, excluding the home account. */
     private volatile Set<String> moreStreaming;
@@ -111,16 +116,12 @@ final class ClientServices {
 
     private final NatsServer gateway;
 
-    /** The router of the system account. */
-    private final Router system;
+    private final ClientAccounts clientAccounts;
 
-    /** Null unless this node's NATS server has started in operator mode. */
-    private final @Nullable AccountResolver resolver;
+/** Null if JetStream is off. */
+private final @Nullable JetStreamNode jetStream;
 
-    /** Used in operator mode. */
-    private final AccountImports imports;
-
-    private final Leadership leadership;
+private final Leadership leadership;
     private final ReplicaRole role;
     private final Inventory inventory;
 
@@ -142,11 +143,11 @@ final class ClientServices {
             CloseStack closeStack)
             throws IOException, InterruptedException {
         this.config = config;
-        this.configuredAccounts = Set.copyOf(config.accounts().rules().keySet());
+        
         this.moreStreaming = config.accounts().moreStreaming();
         this.deadLetters = ComponentConfigs.leader(config).deadLetters();
         this.admin = config.admin();
-        this.system = accounts.system().router();
+        
         this.replica = replica;
         this.timers = timers;
         this.closeStack = closeStack;
@@ -157,7 +158,7 @@ final class ClientServices {
                 replica.raft()::leader,
                 links,
                 this::leadership,
-                term -> accounts.onNewTerm(Term.of(term)),
+                term -> onNewTerm(accounts, term),
                 this::clientsIn,
                 Timers.of(timers),
                 links.process() << FRAMES_BITS);
@@ -182,7 +183,7 @@ final class ClientServices {
                     (admitting, factory) -> newService(QualifiedName.HOME, admitting, () -> true, factory));
             this.own = null;
             this.gateway = NatsServer.withoutClients(config.gateway(), accounts);
-            this.resolver = null;
+            
         } else {
             Router home = accounts.named(config.accounts().streaming()).router();
             PartitionClaim claim = partition.claimOverLinks(config, home, closeStack);
@@ -194,10 +195,9 @@ final class ClientServices {
             this.access = claim == null ? own : new LinkedPartitionAccess(own, claim, home);
             this.gateway =
                     NatsServer.prepare(config.gateway(), accounts, replica.log()::isSaturated, links::isComplete);
-            this.resolver = newResolver(dataDirectory);
+            
         }
-        this.imports = new AccountImports(gateway::change);
-        followOperators();
+        this.clientAccounts = new ClientAccounts(config, dataDirectory, gateway, accounts.system().router());
         this.leadership = closeStack.add("leadership", newLeadership(member));
         this.inventory = new Inventory(
                 replica.machine().view(),
@@ -206,7 +206,8 @@ final class ClientServices {
                 new ClientLocator(config.cluster().nodeId(), paths),
                 this::logNanos);
         this.role = new ReplicaRole(lines, leadership, replica, access);
-        reports.register(role);
+        this.jetStream = newJetStream(accounts, links, reports); 
+reports.register(role);
         replica.log().onSaturationEnded(gateway::resumePublishers);
         links.onClientAddresses(gateway::advertise);
         keepPublishOrder(links);
@@ -225,14 +226,28 @@ final class ClientServices {
         gateway.orderBy(barrier);
     }
 
-    private @Nullable AccountResolver newResolver(Path dataDirectory) throws IOException {
-        ClaimReplies replies = new ClaimReplies(gateway.serverName(), gateway.serverId());
-        return gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator
-                ? AccountResolver.open(config.accounts(), dataDirectory, jwtAuthenticator, system, replies)
-                : null;
-    }
+    private @Nullable JetStreamNode newJetStream(Accounts accounts, ClusterLinks links, ReplicaEvents reports) {
+CallContext calls = new CallContext(config.cluster().nodeId(), links, replica.raft()::leader, replica.raft()::term,
+    new Voters(replica.raft())::areQuorum, replica.machine()::appliedIndex, Timers.of(timers), System::nanoTime);
+boolean isOn = config.jetStream().isOn();
+links.onLeaderFrames(new FollowerAnswers(calls, () -> isOn && role.isOpen())::onFrame);
+if (!isOn) {
+return null;
+}
+JetStreamNode node = new JetStreamNode(config, new JetStreamParts(accounts, gateway, links, replica.machine(), replica.raft(), replica.group(), replica.log(), leadership, calls));
+reports.register(node);
+return node;
+}
 
-    private AccountBuses newPaths(Accounts accounts) {
+/** Called before this node answers the request of a new leader for its acks. */
+private void onNewTerm(Accounts accounts, long term) {
+accounts.onNewTerm(Term.of(term));
+if (jetStream != null) {
+jetStream.resendCalls();
+}
+}
+
+private AccountBuses newPaths(Accounts accounts) {
         return new AccountBuses(
                 newPath(bus), account -> newPath(accounts.named(account).router()));
     }
@@ -326,21 +341,17 @@ final class ClientServices {
     void start() {
         closeStack.add("last acks", acks.uncommitted()); // after the clients are gone
         closeStack.add("streaming service", access).start();
-        closeStack.add("gateway", gateway);
-        if (resolver != null) {
-            closeStack.add("requests for accounts", resolver).start(timers);
-        }
-        var unused = timers.scheduleWithFixedDelay(
+        if (jetStream != null) {
+closeStack.add("JetStream", jetStream).start(timers);
+}
+closeStack.add("gateway", gateway);
+        clientAccounts.start(timers, closeStack);
+var unused = timers.scheduleWithFixedDelay(
                 new PeriodicTask("sending acks again", acks.uncommitted()::resendOverdue),
                 ACKS_POLL_MILLIS,
                 ACKS_POLL_MILLIS,
                 TimeUnit.MILLISECONDS);
         var unusedToo = timers.scheduleWithFixedDelay(
-                new PeriodicTask("ending expired imports", () -> imports.expireActivations(Instant.now())),
-                IMPORTS_POLL_MILLIS,
-                IMPORTS_POLL_MILLIS,
-                TimeUnit.MILLISECONDS);
-        var unusedAsWell = timers.scheduleWithFixedDelay(
                 new PeriodicTask("watching the certificates for clients", () -> gateway.warnOfExpiry(Instant.now())),
                 0,
                 1,
@@ -393,20 +404,11 @@ final class ClientServices {
 
     /** Applies the settings that can change while clients are connected. Any thread. */
     void reconfigure(NodeConfig changed) throws IOException {
-        JwtVerifier before = gateway.authenticator().jwtVerifier();
-        readAccountsFor(changed.gateway().authenticator().jwtVerifier()); // before clients are checked against them
-        GatewayConfig running =
-                config.gateway().toBuilder().webSocket(gateway.webSocket()).build();
-        try {
-            gateway.reconfigure(ComponentConfigs.reloaded(running, changed.gateway())); // first, because it may fail
-        } catch (IOException e) {
-            readAccountsFor(before);
-            throw e;
-        }
-        admin = admin.reloaded(changed.admin());
-        followOperators();
-        reconfigure(changed.accounts().rules());
-        serveMore(changed.accounts());
+        GatewayConfig running = config.gateway().toBuilder().webSocket(gateway.webSocket()).build();
+clientAccounts.reconfigure(ComponentConfigs.reloaded(running, changed.gateway()), changed.accounts().rules());
+admin = admin.reloaded(changed.admin());
+reconfigureJetStream(changed);
+serveMore(changed.accounts());
     }
 
     private void serveMore(AccountsConfig changed) {
@@ -419,29 +421,24 @@ final class ClientServices {
         own.addAccounts(all);
     }
 
-    private void readAccountsFor(@Nullable JwtVerifier tokens) throws IOException {
-        if (resolver != null) {
-            resolver.change(tokens);
-        }
-    }
+    /** Applies the limits and the accounts of JetStream. Any thread. */
+void reconfigureJetStream(NodeConfig changed) {
+if (jetStream != null) {
+jetStream.reconfigure(changed.jetStream());
+}
+}
 
-    /** Does nothing if the accounts are in the configuration. */
-    private void followOperators() {
-        if (gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator) {
-            imports.follow(jwtAuthenticator);
-        }
-    }
+/** Why JetStream is configured but not served, in a few words; empty otherwise. Any thread. */
+String jetStreamUnreadyReason() {
+return jetStream == null ? "" : jetStream.unreadyReason();
+}
 
-    /** Accounts that were removed from the configuration remain, without clients. */
-    private void reconfigure(Map<String, AccountRules> rules) {
-        configuredAccounts.stream()
-                .filter(name -> !rules.containsKey(name))
-                .forEach(name -> gateway.change(name, AccountRules.NONE));
-        rules.forEach(gateway::change);
-        configuredAccounts = Set.copyOf(rules.keySet());
-    }
+/** Null if JetStream is off. */
+@Nullable JetStreamNode jetStream() {
+return jetStream;
+}
 
-    MessageBus bus() {
+MessageBus bus() {
         return bus;
     }
 
@@ -460,7 +457,7 @@ final class ClientServices {
 
     @Nullable
     AccountResolver resolver() {
-        return resolver;
+        return clientAccounts.resolver();
     }
 
     NatsServer gateway() {

@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.node.peer.WallClock;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.admin.AdminService;
@@ -68,6 +69,7 @@ final class ClusterMember {
     private final LatencyMonitor latencyMonitor;
     private final MembershipTask attendance;
     private final ReplicaReports reports;
+private final long startNanos = WallClock.nanos();
 
     /** Builds all components without starting them. */
     ClusterMember(
@@ -108,11 +110,10 @@ final class ClusterMember {
                 quarantine::quarantine,
                 TimeUnit.MILLISECONDS.toNanos(config.cluster().compareMillis()),
                 System::nanoTime);
-        this.level = new FeatureLevelUpgrader(
-                this::members,
+        this.level = new FeatureLevelUpgrader( this::membersForLevel,
                 links::peerVersion,
                 replica.machine()::featureLevel,
-                replica.group()::allMembersRespond, // a member that cannot open its data must be able to go back
+                this::mayRaiseLevel,
                 (command, onAnswer) ->
                         replica.log().append(ReplicatedLog.NO_CHANNEL, command, reply -> onAnswer.run()));
         this.latencyMonitor = closeStack.add(
@@ -263,7 +264,22 @@ final class ClusterMember {
                 new ClusterMemoryBudget(this::members, links::peerVersion, onChange)::poll);
     }
 
-    private List<String> members() {
+    /** A member that cannot open its data must be able to go back to its version. */
+private boolean mayRaiseLevel() {
+return replica.group().allMembersRespond() || (replica.raft().isLeaderReady() && isNewWithJetStream());
+}
+
+private List<String> membersForLevel() {
+boolean isNew = isNewWithJetStream();
+return members().stream().filter(id -> !isNew || id.equals(config.cluster().nodeId()) || links.isConnected(id)).toList();
+}
+
+/** A cluster that was founded while this node ran serves JetStream with any majority. Its absent members have no data to lose. */
+private boolean isNewWithJetStream() {
+return config.jetStream().isOn() && replica.machine().view().foundedNanos() >= startNanos;
+}
+
+private List<String> members() {
         return replica.raft().members().stream().map(GroupMember::nodeId).toList();
     }
 

@@ -22,11 +22,11 @@ import org.slf4j.LoggerFactory;
  * Opens the client port, and the links to other servers, once this node can serve clients: it leads or follows a leader, has applied the
  * committed entries, and is connected to the leader. Only then do the other nodes advertise it to their clients.
  *
- * <p>Links also need all nodes to support them. The port does not wait long for that, or a rolling upgrade could not proceed.
+ * <p>Links and JetStream also need all nodes to support them. The port does not wait long for that, or a rolling upgrade could not proceed.
  *
  * <p>While the cluster waits for an import, the port stays closed. A partition opens its links first, and the port after its overlap check.
  *
- * <p>The first start of a standalone node is an exception, unless it waits for an import. The node has no data to read and no peers to wait
+ * <p>The first start of a standalone node is an exception, unless it waits for an import or has JetStream. The node has no data to read and no peers to wait
  * for, so it accepts clients at once, and their requests wait a few tenths of a second.
  *
  * <p>Clients that find the port closed try another node at once, whereas clients accepted too early would wait until they time out. The
@@ -47,7 +47,7 @@ final class ReadinessGate {
     private static final long NEXT_WORD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** Enough for the nodes of a new cluster to agree on their feature level. */
-    private static final long LINKS_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long FEATURES_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HealthCheck healthCheck;
     private final ClusterLinks links;
@@ -64,7 +64,7 @@ final class ReadinessGate {
     private boolean isOver;
     private boolean areLinksOpen;
     private boolean hasWaitedLong;
-    private @Nullable Long linksDeadlineNanos;
+    private @Nullable Long featuresDeadlineNanos;
     private long nextWordNanos = System.nanoTime() + FIRST_WORD_NANOS;
 
     /** @param onOpen called when the port has opened */
@@ -120,7 +120,9 @@ final class ReadinessGate {
             remind(reason);
         } else if (waitsForLinks()) {
             remind("the links cannot open: " + serverLinks.unreadyReason());
-        } else if (importWait.isWaiting()) {
+        } else if (!clients.jetStreamUnreadyReason().isEmpty() && mayWaitForFeatures()) {
+remind(clients.jetStreamUnreadyReason());
+} else if (importWait.isWaiting()) {
             importWait.replicate();
             if (recovered.complete(null)) {
                 nextWordNanos = System.nanoTime();
@@ -137,16 +139,17 @@ final class ReadinessGate {
 
     /** A partition cannot serve anybody without its links. */
     private boolean waitsForLinks() {
-        if (serverLinks.unreadyReason().isEmpty()) {
-            return false;
-        }
-        if (linksDeadlineNanos == null) {
-            linksDeadlineNanos = System.nanoTime() + LINKS_WAIT_NANOS;
-        }
-        return clients.access() instanceof LinkedPartitionAccess || System.nanoTime() - linksDeadlineNanos < 0;
-    }
+        return !serverLinks.unreadyReason().isEmpty() && (mayWaitForFeatures() || clients.access() instanceof LinkedPartitionAccess);
+}
 
-    private void remind(String reason) {
+private boolean mayWaitForFeatures() {
+if (featuresDeadlineNanos == null) {
+featuresDeadlineNanos = System.nanoTime() + FEATURES_WAIT_NANOS;
+}
+return System.nanoTime() - featuresDeadlineNanos < 0;
+}
+
+private void remind(String reason) {
         if (System.nanoTime() - nextWordNanos >= 0) {
             hasWaitedLong = true;
             nextWordNanos = System.nanoTime() + NEXT_WORD_NANOS;
@@ -184,7 +187,11 @@ final class ReadinessGate {
         if (!linksUnready.isEmpty()) {
             log.warn("the links to other servers stay closed: {}", linksUnready);
         }
-        openLinksWhenReady();
+        String jetStreamUnready = clients.jetStreamUnreadyReason();
+if (!jetStreamUnready.isEmpty()) {
+log.warn("{}", jetStreamUnready);
+}
+openLinksWhenReady();
         importWait.logEnd();
         links.announce(clients.gateway().addresses());
         log.info("Server is ready");

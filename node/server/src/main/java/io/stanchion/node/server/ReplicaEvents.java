@@ -1,5 +1,8 @@
 package io.stanchion.node.server;
 
+import java.util.function.Consumer;
+import io.stanchion.node.server.jetstream.JetStreamNode;
+import org.jspecify.annotations.Nullable;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.ratis.RoleListener;
@@ -18,6 +21,9 @@ final class ReplicaEvents implements RoleListener {
     private final List<RoleObserver> roleWatchers = new CopyOnWriteArrayList<>();
     private final List<DataObserver> dataWatchers = new CopyOnWriteArrayList<>();
     private final Runnable writeGuard;
+
+/** Null if JetStream is off. It learns of a term before the term begins, so that it can still change the leader's settings. */
+private volatile @Nullable JetStreamNode jetStream;
 
     /** Receives leadership changes and the effects that the leader must perform. The threads are those of {@link RoleListener}. */
     interface RoleObserver {
@@ -46,7 +52,11 @@ final class ReplicaEvents implements RoleListener {
         void onFault(String what, Throwable cause);
     }
 
-    /** @param writeGuard see {@link RoleListener#beforeWrite} */
+    void register(JetStreamNode jetStream) {
+this.jetStream = jetStream;
+}
+
+/** @param writeGuard see {@link RoleListener#beforeWrite} */
     ReplicaEvents(Runnable writeGuard) {
         this.writeGuard = writeGuard;
     }
@@ -61,7 +71,8 @@ final class ReplicaEvents implements RoleListener {
 
     @Override
     public void onLeaderReady(long term) {
-        roleWatchers.forEach(watcher -> watcher.onLeaderReady(term));
+        tellJetStream(node -> node.onLeaderReady(term));
+roleWatchers.forEach(watcher -> watcher.onLeaderReady(term));
     }
 
     @Override
@@ -71,20 +82,30 @@ final class ReplicaEvents implements RoleListener {
 
     @Override
     public void onNotLeader() {
-        roleWatchers.forEach(RoleObserver::onNotLeader);
+        tellJetStream(JetStreamNode::onNotLeader);
+roleWatchers.forEach(RoleObserver::onNotLeader);
     }
 
     @Override
     public void onLeaderChanged(String leaderNodeId) {
-        roleWatchers.forEach(watcher -> watcher.onLeaderChanged(leaderNodeId));
+        tellJetStream(JetStreamNode::resendCalls);
+roleWatchers.forEach(watcher -> watcher.onLeaderChanged(leaderNodeId));
     }
 
     @Override
     public void onReplicaEvent(ReplicaEvent replicaEvent) {
-        dataWatchers.forEach(watcher -> watcher.onReplicaEvent(replicaEvent));
+        tellJetStream(node -> node.onReplicaEvent(replicaEvent));
+dataWatchers.forEach(watcher -> watcher.onReplicaEvent(replicaEvent));
     }
 
-    @Override
+    private void tellJetStream(Consumer<JetStreamNode> event) {
+JetStreamNode node = jetStream;
+if (node != null) {
+event.accept(node);
+}
+}
+
+@Override
     public void beforeWrite() {
         writeGuard.run();
     }

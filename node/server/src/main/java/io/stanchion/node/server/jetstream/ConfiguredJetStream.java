@@ -1,0 +1,70 @@
+package io.stanchion.node.server.jetstream;
+
+import io.stanchion.gateway.security.jwt.AccountJwt;
+import io.stanchion.gateway.security.jwt.AccountJwtCache;
+import java.util.Comparator;
+import java.util.function.Consumer;
+import io.stanchion.proto.command.JetStreamAccountLimits;
+import io.stanchion.node.config.JetStreamConfig;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.gateway.security.JwtVerifier;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+/** JetStream as this node's configuration and its account JWTs have it. The settings in force are those of the leader. Thread-safe. */
+final class ConfiguredJetStream {
+    private final Consumer<String> onJwtChanged;
+    private volatile JetStreamSettings settings;
+
+    /** Null unless the node is in operator mode. */
+    private volatile @Nullable AccountJwtCache jwts;
+
+    /** @param onJwtChanged receives the key of an account, on any thread */
+    ConfiguredJetStream(JetStreamConfig config, Consumer<String> onJwtChanged) {
+        this.settings = config.settings();
+        this.onJwtChanged = onJwtChanged;
+    }
+
+    /** Keeps what only a restart can change. Called by one thread at a time. */
+    void reconfigure(JetStreamConfig changed) {
+        if (changed.isOn()) {
+            settings = changed.settings().toBuilder().setDomain(domain()).build();
+        }
+    }
+
+    /** Switches to the JWTs that this verifier knows. Called by one thread at a time. */
+    void follow(@Nullable JwtVerifier verifier) {
+        AccountJwtCache changed = verifier instanceof JwtAuthenticator authenticator ? authenticator.accounts() : null;
+        if (changed != null && !changed.equals(jwts)) {
+            changed.listen(onJwtChanged);
+        }
+        jwts = changed;
+    }
+
+    String domain() {
+        return settings.getDomain();
+    }
+
+    boolean isEnabledIn(String account) {
+        AccountJwtCache known = jwts;
+        if (known == null) {
+            return settings.getAccountsList().stream().anyMatch(limits -> limits.getAccount().equals(account));
+        }
+        AccountJwt jwt = known.find(account);
+        return jwt != null && jwt.jetStream() != null;
+    }
+
+    /** What this node proposes when it leads. */
+    JetStreamSettings proposal() {
+        AccountJwtCache known = jwts;
+        if (known == null) {
+            return settings;
+        }
+        List<JetStreamAccountLimits> limits = known.all().stream()
+                .flatMap(jwt -> Stream.ofNullable(jwt.jetStream()))
+                .sorted(Comparator.comparing(JetStreamAccountLimits::getAccount))
+                .toList();
+        return settings.toBuilder().clearAccounts().addAllAccounts(limits).build();
+    }
+}

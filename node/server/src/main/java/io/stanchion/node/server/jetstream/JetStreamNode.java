@@ -1,0 +1,189 @@
+package io.stanchion.node.server.jetstream;
+
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.proto.jetstream.Advisory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.stanchion.node.calls.CallForwarder;
+import io.stanchion.node.calls.CallServer;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.node.config.JetStreamConfig;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.proto.jetstream.LeaderFrame;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import io.stanchion.node.config.NodeConfig;
+import io.stanchion.proto.jetstream.NumberedReply;
+import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.raftsm.model.ReplicaEvent;
+import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+/**
+ * JetStream on one node. It offers this node's settings to the leader's term, and runs the services of the accounts while the replicated
+ * settings have JetStream on. Those settings imply the feature level. Thread-safe.
+ */
+public final class JetStreamNode implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(JetStreamNode.class);
+    private static final long POLL_MILLIS = 50;
+
+    /** The divisor of the heap size for the requests that wait for the leader. */
+    private static final int CALLS_PART = 32;
+
+    /** A process makes fewer calls than this per millisecond, so no number is used twice. */
+    private static final int CALL_NUMBER_BITS = 20;
+
+    private final JetStreamParts parts;
+    private final ConfiguredJetStream configured;
+    private final StreamCatalog catalog;
+    private final RaftGroupInfo group;
+    private final LeaderQueries queries;
+    private final CallServer server;
+    private final CallForwarder calls;
+    private final AtomicBoolean isProposalOutdated = new AtomicBoolean(true);
+
+    /** The replicated settings, with this node's domain. */
+    private volatile JetStreamSettings inForce = JetStreamSettings.getDefaultInstance();
+
+    /** Builds all components without starting them. */
+    public JetStreamNode(NodeConfig config, JetStreamParts parts) {
+        this.parts = parts;
+        this.configured = new ConfiguredJetStream(config.jetStream(), this::onJwtChanged);
+        this.catalog = new StreamCatalog(configured::isEnabledIn, this::newService);
+        this.group = new RaftGroupInfo(config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
+        this.queries = new LeaderQueries(parts, catalog, group);
+        this.server = new CallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
+        this.calls = new CallForwarder(parts.calls(), frame -> server.onFrame(parts.calls().nodeId(), frame),
+                Runtime.getRuntime().maxMemory() / CALLS_PART, parts.links().process() << CALL_NUMBER_BITS);
+        configured.follow(parts.gateway().authenticator().jwtVerifier());
+        parts.links().onLeaderFrames(this::onFrame);
+        //PORTS
+    }
+
+    private JetStreamService newService(Account account) {
+        return null; //SERVICE
+    }
+
+    /** Sends an advisory to the subscribers in an account. */
+    private void publish(String account, Advisory advisory) {
+        JetStreamService service = catalog.services().get(account);
+        if (service != null) {
+            service.publish(advisory);
+        }
+    }
+
+    private void onFrame(String nodeId, LeaderFrame frame) {
+        onReplies(frame.getRepliesList());
+        server.onFrame(nodeId, frame);
+    }
+
+    private void onReplies(List<NumberedReply> replies) {
+        calls.onReplies(replies);
+    }
+
+    private void onJwtChanged(String account) {
+        catalog.update(account);
+        isProposalOutdated.set(true);
+    }
+
+    /** The services start later, when the replicated settings allow it. */
+    public void start(ScheduledExecutorService timers) {
+        Account system = parts.accounts().system();
+        var unusedListener = parts.accounts().listen(account -> {
+            if (!account.equals(system)) { // it may import the API of a nats-server
+                catalog.add(account);
+            }
+        });
+        var unused = timers.scheduleWithFixedDelay(new PeriodicTask("following the settings of JetStream", this::poll), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void poll() {
+        offerSettings();
+        ReplicatedSettings replicated = parts.machine().view().settings();
+        if (replicated.equals(ReplicatedSettings.NONE)) {
+            return; // no leader has proposed any yet, or a checkpoint is being installed
+        }
+        JetStreamSettings settings = replicated.jetStream().settings().toBuilder().setDomain(configured.domain()).build();
+        if (settings.getEnabled() && !inForce.getEnabled()) {
+            log.info("JetStream is served");
+        } else if (!settings.getEnabled() && inForce.getEnabled()) {
+            log.warn("JetStream is not served any more, because it is off on the leader; give all nodes the same settings");
+        }
+        inForce = settings;
+        catalog.serve(settings.getEnabled());
+    }
+
+    private synchronized void offerSettings() {
+        if (parts.machine().featureLevel() >= FeatureLevel.JETSTREAM && isProposalOutdated.getAndSet(false)) {
+            parts.leadership().configureJetStream(configured.proposal());
+        }
+    }
+
+    /** Applies the limits and the accounts of a reloaded configuration, after the gateway has applied its part. */
+    public void reconfigure(JetStreamConfig changed) {
+        configured.reconfigure(changed);
+        configured.follow(parts.gateway().authenticator().jwtVerifier());
+        catalog.updateAll();
+        isProposalOutdated.set(true);
+        offerSettings();
+    }
+
+    /** Why JetStream is not served, in a few words; empty if it is. */
+    public String unreadyReason() {
+        if (catalog.isServing()) {
+            return "";
+        }
+        return parts.machine().featureLevel() < FeatureLevel.JETSTREAM
+                ? "JetStream is not served until all nodes run a version that has it"
+                : "JetStream is not served until it is on in the settings of the leader";
+    }
+
+    /** Called on the apply thread, before the term proposes its settings. */
+    public void onLeaderReady(long term) {
+        offerSettings();
+        queries.onLeaderReady();
+        server.onLeaderReady(term);
+    }
+
+    public void onNotLeader() {
+        server.onNotLeader();
+    }
+
+    /** There may be a new leader, which needs the unanswered requests of this node. */
+    public void resendCalls() {
+        calls.retry();
+    }
+
+    /** Called on the apply thread. */
+    public void onReplicaEvent(ReplicaEvent event) {
+        if (event instanceof ReplicaEvent.StreamChanged changed) {
+            catalog.onStream(changed.account(), changed.name(), changed.config());
+        } else if (event instanceof ReplicaEvent.Opened) {
+            catalog.replaceAll(parts.machine().streams().all());
+        }
+    }
+
+    /** The running services, by account. */
+    public Map<String, JetStreamService> services() {
+        return catalog.services();
+    }
+
+    public LeaderCalls calls() {
+        return calls;
+    }
+
+    /** The Raft group, as this node sees it. */
+    public ClusterInfo cluster() {
+        return group.describe();
+    }
+
+    @Override
+    public void close() {
+        catalog.close();
+        calls.close();
+        server.close();
+    }
+}

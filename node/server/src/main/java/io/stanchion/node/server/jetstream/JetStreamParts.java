@@ -1,0 +1,14 @@
+package io.stanchion.node.server.jetstream;
+
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.node.calls.CallContext;
+import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.delivery.Leadership;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.node.cluster.leader.RaftAdmin;
+import io.stanchion.node.raft.RaftNode;
+import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.raftsm.ratis.StanchionStateMachine;
+/** The components of a node that JetStream is built on. */
+public record JetStreamParts(Accounts accounts, NatsServer gateway, ClusterLinks links, StanchionStateMachine machine, RaftNode raft, RaftAdmin group,
+    ReplicatedLog log, Leadership leadership, CallContext calls) {}

@@ -1,0 +1,111 @@
+package io.stanchion.node.server.jetstream;
+
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.node.cluster.leader.TransfereeSelector.Candidate;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import java.util.stream.Collectors;
+import io.stanchion.proto.GoQuote;
+import io.stanchion.raftsm.ratis.GroupMember;
+import java.io.IOException;
+import io.stanchion.proto.JetStreamError;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import io.stanchion.gateway.link.NodeFacts;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.stanchion.node.raft.RaftNode;
+import io.stanchion.proto.jetstream.ReplicaInfo;
+import java.util.concurrent.TimeUnit;
+/** The Raft group in the terms of the JetStream API, where nodes have their server names. Thread-safe. */
+final class RaftGroupInfo {
+    private static final Logger log = LoggerFactory.getLogger(RaftGroupInfo.class);
+
+    /** Under load, a follower always lacks a few entries. */
+    private static final long CURRENT_LAG_MAX = 1_000;
+
+    private final String clusterName;
+    private final JetStreamParts parts;
+    private final RaftNode raft;
+
+    /** @param clusterName empty for a single node */
+    RaftGroupInfo(String clusterName, JetStreamParts parts) {
+        this.clusterName = clusterName;
+        this.parts = parts;
+        this.raft = parts.raft();
+    }
+
+    /** At least one. */
+    int nodeCount() {
+        return Math.max(1, raft.members().size());
+    }
+
+    /** Only the leader knows how far the others are. A follower reports whether it is connected to them. */
+    ClusterInfo describe() {
+        String leader = raft.leader();
+        Map<String, Candidate> followers = followers();
+        ClusterInfo.Builder info = ClusterInfo.newBuilder().setName(clusterName).setLeader(serverName(leader));
+        for (GroupMember member : raft.members()) {
+            if (!member.nodeId().equals(leader)) {
+                info.addReplicas(describe(member.nodeId(), followers.get(member.nodeId())));
+            }
+        }
+        return info.build();
+    }
+
+    private ReplicaInfo describe(String nodeId, @Nullable Candidate follower) {
+        ReplicaInfo.Builder replica = ReplicaInfo.newBuilder().setName(serverName(nodeId)).setPeer(nodeId);
+        if (follower == null) {
+            boolean isConnected = nodeId.equals(raft.nodeId()) || parts.links().isConnected(nodeId);
+            return replica.setCurrent(isConnected).setOffline(!isConnected).build();
+        }
+        boolean isOffline = follower.silentMillis() > RaftNode.SILENT_MILLIS;
+        long lag = Math.max(0, raft.committed() - follower.matchIndex());
+        return replica.setOffline(isOffline)
+                .setCurrent(!isOffline && lag <= CURRENT_LAG_MAX)
+                .setLag(lag)
+                .setActiveNanos(TimeUnit.MILLISECONDS.toNanos(follower.silentMillis()))
+                .build();
+    }
+
+    /** Empty unless this node leads. */
+    private Map<String, Candidate> followers() {
+        try {
+            return parts.group().followers().stream().collect(Collectors.toMap(Candidate::nodeId, each -> each, (first, second) -> first));
+        } catch (IOException e) {
+            return Map.of();
+        }
+    }
+
+    /** The node ID if that node is not connected. */
+    private String serverName(String nodeId) {
+        return nodeId.equals(raft.nodeId())
+                ? parts.gateway().serverName()
+                : parts.links().facts().ofPeer(nodeId, NodeFacts.Topic.SERVER_NAME).stream().findFirst().orElse(nodeId);
+    }
+
+    /**
+     * Transfers leadership. Blocks for a few seconds at most.
+     *
+     * @param preferred a server name; empty for any
+     * @return null on success
+     */
+    @Nullable ApiError stepDown(String preferred) {
+        if (nodeCount() == 1) {
+            return JetStreamError.CLUSTER_REQUIRED.toProto();
+        }
+        Optional<String> transferee = preferred.isEmpty()
+                ? Optional.of("")
+                : raft.members().stream().map(GroupMember::nodeId).filter(id -> serverName(id).equals(preferred)).findFirst();
+        if (transferee.isEmpty()) {
+            return JetStreamError.UNKNOWN_PREFERRED_SERVER.with(GoQuote.quote(preferred));
+        }
+        try {
+            parts.group().transfer(transferee.get());
+            return null;
+        } catch (IOException e) {
+            log.info("a JetStream client has asked in vain for another leader: {}", e.getMessage());
+            return JetStreamError.UNAVAILABLE.toProto();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.stanchion.node.server.jetstream;
+
+import io.stanchion.gateway.core.account.Account;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.HashMap;
+import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.core.Interest;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.Set;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.gateway.core.Subject;
+/**
+ * The streams that this node's replica has applied, and the service of each account that listens on their subjects. Thread-safe. Its lock
+ * is taken after that of {@link Accounts}, and before those of the routers.
+ */
+final class StreamCatalog implements AutoCloseable {
+    private static final Subject ACCOUNT_INFO = Subject.of("$JS.API.INFO");
+
+    private final Predicate<String> isEnabled;
+    private final Function<Account, JetStreamService> newService;
+
+    // Changed under the lock.
+    private final Map<String, Map<String, StreamConfig>> streamsByAccount = new ConcurrentHashMap<>();
+    private final Map<String, JetStreamService> services = new ConcurrentHashMap<>();
+
+    // Guarded by this.
+    private final Map<String, Account> accounts = new HashMap<>();
+    private final Map<String, Interest> refusals = new HashMap<>();
+    private boolean isServing;
+    private boolean isClosed;
+
+    /** @param isEnabled whether an account has JetStream */
+    StreamCatalog(Predicate<String> isEnabled, Function<Account, JetStreamService> newService) {
+        this.isEnabled = isEnabled;
+        this.newService = newService;
+    }
+
+    /** Null if there is no such stream. Takes no lock. */
+    @Nullable StreamConfig find(String account, String name) {
+        return streamsByAccount.getOrDefault(account, Map.of()).get(name);
+    }
+
+    /** The running services, by account. Takes no lock. */
+    Map<String, JetStreamService> services() {
+        return Collections.unmodifiableMap(services);
+    }
+
+    /** @param config null if the stream was deleted */
+    synchronized void onStream(String account, String name, @Nullable StreamConfig config) {
+        JetStreamService service = services.get(account);
+        Map<String, StreamConfig> streams = streamsByAccount.computeIfAbsent(account, added -> new ConcurrentHashMap<>());
+        if (config == null) {
+            streams.remove(name);
+        } else {
+            streams.put(name, config);
+        }
+        if (service != null && config == null) {
+            service.onStreamDeleted(name);
+        } else if (service != null && config != null) {
+            service.onStream(config);
+        }
+    }
+
+    /** The replica has opened a database with these streams. Those that have not changed are served without a gap. */
+    synchronized void replaceAll(List<StreamEntry> entries) {
+        Set<List<String>> present = entries.stream().map(entry -> List.of(entry.account(), entry.config().getName())).collect(Collectors.toSet());
+        streamsByAccount.forEach((account, streams) -> streams.keySet().stream()
+                .filter(name -> !present.contains(List.of(account, name)))
+                .forEach(name -> onStream(account, name, null)));
+        entries.stream()
+                .filter(entry -> !entry.config().equals(find(entry.account(), entry.config().getName())))
+                .forEach(entry -> onStream(entry.account(), entry.config().getName(), entry.config()));
+    }
+
+    synchronized void add(Account account) {
+        accounts.put(account.name(), account);
+        update(account);
+    }
+
+    synchronized boolean isServing() {
+return isServing;
+}
+
+/** Starts or stops all services. */
+    synchronized void serve(boolean isWanted) {
+        if (isServing != (isWanted && !isClosed)) {
+            isServing = !isServing;
+            updateAll();
+        }
+    }
+
+    /** Follows a change of the accounts that have JetStream, or of their imports. */
+    synchronized void updateAll() {
+        accounts.values().forEach(this::update);
+    }
+
+    /** The same for one account, which this node need not know. */
+    synchronized void update(String name) {
+        Account account = accounts.get(name);
+        if (account != null) {
+            update(account);
+        }
+    }
+
+    private void update(Account account) {
+        String name = account.name();
+        boolean hasService = isServing && isEnabled.test(name);
+        if (hasService) {
+            services.computeIfAbsent(name, added -> start(account));
+        } else {
+            Optional.ofNullable(services.remove(name)).ifPresent(JetStreamService::close);
+        }
+        if (isServing && !hasService && !importsApi(account)) {
+            refusals.computeIfAbsent(name, added -> JetStreamService.refuse(account.router()));
+        } else {
+            Optional.ofNullable(refusals.remove(name)).ifPresent(Interest::close);
+        }
+    }
+
+    private JetStreamService start(Account account) {
+        JetStreamService service = newService.apply(account);
+        streamsByAccount.getOrDefault(account.name(), Map.of()).values().forEach(service::onStream);
+        service.start();
+        return service;
+    }
+
+    /** The other account answers then. */
+    private static boolean importsApi(Account account) {
+        return account.imports().stream().anyMatch(each -> each.kind() == Import.Kind.SERVICE && each.mapping().target().covers(ACCOUNT_INFO));
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        serve(false);
+    }
+}
