@@ -1,0 +1,38 @@
+package io.stanchion.gateway.jetstream;
+
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import java.util.function.Supplier;
+
+/**
+ * The dependencies of the JetStream service of one account. The suppliers are called on any thread, and must not block.
+ *
+ * @param cluster the Raft group as this node knows it, with all members
+ */
+public record JetStreamContext(
+        String account,
+        Router router,
+        StreamLog log,
+        LeaderCalls leader,
+        Timers timers,
+        Supplier<JetStreamSettings> settings,
+        Supplier<ClusterInfo> cluster,
+        JetStreamResources resources) {
+
+    LeaderRequest.Builder newRequest(Login login) {
+        return LeaderRequest.newBuilder().setAccount(account).setUser(login.user());
+    }
+
+    Charge newCharge(Sender sender) {
+        return resources.newCharge(ClientMemory.Owner.of(account, sender.user(), sender.source()));
+    }
+}
