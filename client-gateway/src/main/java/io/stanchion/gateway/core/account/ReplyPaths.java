@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
@@ -132,11 +133,19 @@ final class ReplyPaths implements AutoCloseable {
             sender = ImportedService.Requester.of(sender, hops);
         }
         Subject reply = answer.reply();
-        Subject back = reply == null || opposite == null ? null : opposite.open(reply);
+        Subject back = reply == null ? null : replyInImporter(reply);
         Recipient recipient = answer.recipient() == null ? null : Recipient.ofJetStream(Login.FOREIGN, false);
         return here.publish(new Message(
                 path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient));
     }
+
+/** Clients read the sequences from the ack subject of a pulled message, so it stays. As with nats-server, acks need an import of their own. */
+private @Nullable Subject replyInImporter(Subject reply) {
+if (JetStreamDelivery.isAckSubject(reply)) {
+return reply;
+}
+return opposite == null ? null : opposite.open(reply);
+}
 
     private @Nullable Path take(Subject crossing, boolean isLast) {
         synchronized (lock) {

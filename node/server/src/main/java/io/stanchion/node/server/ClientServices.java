@@ -433,6 +433,11 @@ String jetStreamUnreadyReason() {
 return jetStream == null ? "" : jetStream.unreadyReason();
 }
 
+/** Whether no response is waiting for a reconnecting client. */
+boolean hasAnsweredAll() {
+return access.hasAnsweredAll() && (jetStream == null || jetStream.hasAnsweredAll());
+}
+
 /** Null if JetStream is off. */
 @Nullable JetStreamNode jetStream() {
 return jetStream;

@@ -1,5 +1,7 @@
 package io.stanchion.node.server;
 
+import io.stanchion.node.server.jetstream.JetStreamNode;
+import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.link.LinkContext;
@@ -26,7 +28,10 @@ public final class HeapRequirement {
     /** Links to other servers before their login. Afterwards their memory comes out of that for subscriptions. */
     private static final double LINK_LOGINS_PART = 1.0 / LinkContext.LOGIN_PART;
 
-    /** The rest is for the program and the garbage collector. */
+    /** Open requests of JetStream clients, and those that wait for the leader. */
+private static final double JETSTREAM_PART = 1.0 / JetStreamResources.HEAP_PART + 1.0 / JetStreamNode.CALLS_PART;
+
+/** The rest is for the program and the garbage collector. */
     private static final double USABLE_PART = 0.9;
 
     private static final long STEP_BYTES = 64 * MIB;
@@ -36,12 +41,13 @@ public final class HeapRequirement {
 
     /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all limits at once. */
     public static Optional<String> warning(NodeConfig config, long heapBytes) {
-        if (isEnough(config, heapBytes, 0)) {
+        double jetStreamPart = config.jetStream().isOn() ? JETSTREAM_PART : 0;
+if (isEnough(config, heapBytes, jetStreamPart)) {
             return Optional.empty();
         }
         return Optional.of(
                 "the heap of " + heapBytes / MIB + " MB is too small for clients that reach all memory limits at once;"
-                        + remedy(bytes -> isEnough(config, bytes, 0)));
+                        + remedy(bytes -> isEnough(config, bytes, jetStreamPart)));
     }
 
     /** Checks {@code max_payload} against the heap of this JVM, see {@link #check(NodeConfig, long)}. */

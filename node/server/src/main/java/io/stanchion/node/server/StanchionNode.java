@@ -362,7 +362,7 @@ clients.reconfigureJetStream(changed);
                         clients.gateway(),
                         replica.log()::parkedBytes,
                         replica.raft()::canStore,
-                        clients.access()::hasAnsweredAll,
+                        clients::hasAnsweredAll,
                         config.cluster().elections().maxMillis())
                 .run(drainDeadline);
     }

@@ -1,5 +1,8 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.gateway.jetstream.JetStreamContext;
+import io.stanchion.gateway.jetstream.JetStreamResources;
+import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.proto.jetstream.Advisory;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,7 +34,7 @@ public final class JetStreamNode implements AutoCloseable {
     private static final long POLL_MILLIS = 50;
 
     /** The divisor of the heap size for the requests that wait for the leader. */
-    private static final int CALLS_PART = 32;
+    public static final int CALLS_PART = 32;
 
     /** A process makes fewer calls than this per millisecond, so no number is used twice. */
     private static final int CALL_NUMBER_BITS = 20;
@@ -43,12 +46,16 @@ public final class JetStreamNode implements AutoCloseable {
     private final LeaderQueries queries;
     private final CallServer server;
     private final CallForwarder calls;
+private final JetStreamResources resources = new JetStreamResources();
     private final AtomicBoolean isProposalOutdated = new AtomicBoolean(true);
 
     /** The replicated settings, with this node's domain. */
     private volatile JetStreamSettings inForce = JetStreamSettings.getDefaultInstance();
 
-    /** Builds all components without starting them. */
+    /** The source of {@link #inForce}. Owned by the timer thread. */
+private ReplicatedSettings replicated = ReplicatedSettings.NONE;
+
+/** Builds all components without starting them. */
     public JetStreamNode(NodeConfig config, JetStreamParts parts) {
         this.parts = parts;
         this.configured = new ConfiguredJetStream(config.jetStream(), this::onJwtChanged);
@@ -64,7 +71,7 @@ public final class JetStreamNode implements AutoCloseable {
     }
 
     private JetStreamService newService(Account account) {
-        return null; //SERVICE
+        return new JetStreamService(new JetStreamContext(account.name(), account.router(), parts.log(), calls, parts.calls().timers(), () -> inForce, group::describe, resources));
     }
 
     /** Sends an advisory to the subscribers in an account. */
@@ -102,11 +109,12 @@ public final class JetStreamNode implements AutoCloseable {
 
     private void poll() {
         offerSettings();
-        ReplicatedSettings replicated = parts.machine().view().settings();
-        if (replicated.equals(ReplicatedSettings.NONE)) {
-            return; // no leader has proposed any yet, or a checkpoint is being installed
-        }
-        JetStreamSettings settings = replicated.jetStream().settings().toBuilder().setDomain(configured.domain()).build();
+        ReplicatedSettings present = parts.machine().view().settings();
+if (present.equals(replicated) || present.equals(ReplicatedSettings.NONE)) { // a replica has none while it installs a checkpoint
+return;
+}
+replicated = present;
+JetStreamSettings settings = replicated.jetStream().settings().toBuilder().setDomain(configured.domain()).build();
         if (settings.getEnabled() && !inForce.getEnabled()) {
             log.info("JetStream is served");
         } else if (!settings.getEnabled() && inForce.getEnabled()) {
@@ -146,9 +154,17 @@ public final class JetStreamNode implements AutoCloseable {
         offerSettings();
         queries.onLeaderReady();
         server.onLeaderReady(term);
+if (group.nodeCount() > 1) {
+parts.calls().timers().schedule(0, this::announceLeader);
+}
     }
 
-    public void onNotLeader() {
+    private void announceLeader() {
+Advisory elected = Advisory.newBuilder().setKind(Advisory.Kind.STREAM_LEADER_ELECTED).setCluster(group.describe()).build();
+services().values().forEach(service -> service.streamNames().forEach(name -> service.publish(elected.toBuilder().setStream(name).build())));
+}
+
+public void onNotLeader() {
         server.onNotLeader();
     }
 
@@ -171,7 +187,12 @@ public final class JetStreamNode implements AutoCloseable {
         return catalog.services();
     }
 
-    public LeaderCalls calls() {
+    /** Whether no response is waiting for a reconnecting client. */
+public boolean hasAnsweredAll() {
+return services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
+}
+
+public LeaderCalls calls() {
         return calls;
     }
 
@@ -185,5 +206,6 @@ public final class JetStreamNode implements AutoCloseable {
         catalog.close();
         calls.close();
         server.close();
+resources.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.node.calls.CallContext;
 import io.stanchion.node.cluster.ClusterLinks;
@@ -11,4 +12,4 @@ import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 /** The components of a node that JetStream is built on. */
 public record JetStreamParts(Accounts accounts, NatsServer gateway, ClusterLinks links, StanchionStateMachine machine, RaftNode raft, RaftAdmin group,
-    ReplicatedLog log, Leadership leadership, CallContext calls) {}
+    StreamLog log, Leadership leadership, CallContext calls) {}

@@ -1,0 +1,114 @@
+package io.stanchion.node.it;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import org.junit.jupiter.params.provider.EnumSource;
+import java.io.IOException;
+import io.stanchion.testkit.LinkKind;
+import java.util.List;
+import io.stanchion.testkit.LoopbackPorts;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.Soak;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+/** JetStream through any node of a cluster, and through its links. */
+@Soak
+class JetStreamClusterIT {
+    private final List<AutoCloseable> resources = new ArrayList<>();
+
+    private <T extends AutoCloseable> T closing(T resource) {
+        resources.add(0, resource);
+        return resource;
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    private JetStreamClient connect(TestCluster cluster, int port) throws IOException {
+        return closing(new JetStreamClient(new JetStreamServer.Nodes(cluster), port));
+    }
+
+    @Test
+    void shouldServeWithAnyMajorityAndNeverBeStaleThroughAnyNode() throws Exception {
+        TestCluster cluster = closing(TestCluster.unstarted(index -> JetStreamServer.ENABLED, 3, List.of()));
+        List<TestNode> nodes = cluster.nodes();
+        nodes.subList(0, 2).forEach(TestNode::start);
+        nodes.subList(0, 2).forEach(TestNode::awaitReady);
+        connect(cluster, nodes.get(0).clientPort()).createStream();
+        nodes.get(2).start();
+        cluster.awaitReady();
+        List<JetStreamClient> clients = new ArrayList<>();
+        for (TestNode node : nodes) {
+            clients.add(connect(cluster, node.clientPort()));
+        }
+
+        for (int i = 1; i <= 9; i++) {
+            JetStreamClient creator = clients.get(i % 3);
+            JetStreamClient other = clients.get(i / 3 % 3);
+            creator.api("STREAM.CREATE.T" + i, "'name':'T" + i + "'").succeeds();
+            other.store("T" + i, "s.a");
+            creator.assertState("'last_seq':" + i);
+        }
+
+        String leader = clients.get(0).streamInfo().text("/cluster/leader");
+        assertThat(clients.get(0).streamInfo().texts("/cluster/replicas", "/name")).hasSize(2).doesNotContain(leader);
+        JetStreamClient.eventually(() -> clients.get(0).api("STREAM.LEADER.STEPDOWN.S").has("'success':true"));
+        JetStreamClient.eventually(() -> assertThat(clients.get(0).streamInfo().text("/cluster/leader")).isNotEqualTo(leader));
+    }
+
+    @Test
+    void shouldKeepStreamsWhileJetStreamIsOff() throws Exception {
+        TestCluster cluster = closing(TestCluster.startWith(JetStreamServer.ENABLED, 1));
+        TestNode node = cluster.nodes().get(0);
+        connect(cluster, node.clientPort()).createStreamOfFive();
+
+        node.stop();
+        node.start(text -> text.replace(JetStreamServer.ENABLED, ""));
+        node.awaitReady();
+        connect(cluster, node.clientPort()).request("s.a", "").hasStatus("503");
+
+        cluster.restart(node);
+        connect(cluster, node.clientPort()).publish("s.a", "x").has("'seq':6");
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = LinkKind.class, names = {"HUB", "SPOKE"})
+    void shouldReachTheJetStreamOnEitherSideOfALeafLinkByItsDomain(LinkKind kind, @TempDir Path store) throws Exception {
+        int serverPort = LoopbackPorts.free(1);
+        List<Integer> ports = LinkedCluster.freePorts(3);
+        LinkedCluster linked = closing(LinkedCluster.start(kind, ReferenceServer.Version.LATEST,
+                kind.ofServer(serverPort, ports) + "jetstream { domain: far, store_dir: '" + store + "' }",
+                index -> kind.ofNode(ports.get(index), serverPort) + "jetstream { domain: near }\n", 3, List.of()));
+        JetStreamClient near = connect(linked.cluster(), linked.cluster().awaitFollower().clientPort());
+        JetStreamClient far = connect(linked.cluster(), linked.reference().port());
+
+        useThroughLink(far, "near", "N");
+        useThroughLink(near, "far", "F");
+
+        assertThat(near.api("STREAM.NAMES").texts("/streams", "")).containsExactly("N");
+        assertThat(far.api("STREAM.NAMES").texts("/streams", "")).containsExactly("F");
+    }
+
+    /** Each request is repeated while it has no responders, because interest takes a moment to cross the link. */
+    private static void useThroughLink(JetStreamClient client, String domain, String name) throws IOException {
+        String api = "$JS." + domain + ".API.";
+        String consumer = "{'stream_name':'" + name + "','config':{'durable_name':'C','ack_policy':'explicit'}}";
+        JetStreamClient.eventually(() -> client.request(api + "STREAM.CREATE." + name, "{'name':'" + name + "'}").json().succeeds());
+        client.request(api + "CONSUMER.CREATE." + name + ".C", consumer).json().succeeds();
+        JetStreamClient.eventually(() -> client.publish(name, "first").has("'seq':1,'domain':'" + domain + "'"));
+        client.publish(name, "second").has("'seq':2");
+
+        JetStreamFrame delivery = client.request(api + "CONSUMER.MSG.NEXT." + name + ".C", "1");
+        assertThat(delivery.subject()).isEqualTo(name);
+        client.ack(delivery, "+ACK");
+
+        client.request(api + "CONSUMER.INFO." + name + ".C", "").json().has("'ack_floor':{'stream_seq':1},'num_pending':1");
+    }
+}
