@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * clients. Thread-safe.
  */
 final class ImportedService implements Subscriber, AutoCloseable {
-    private static final String INFO = "Nats-Request-Info: ";
-    private static final String VERSION = "NATS/1.0";
-
     private final Router importer;
     private final Router exporter;
     private final SubjectMapping there;
@@ -131,45 +128,11 @@ final class ImportedService implements Subscriber, AutoCloseable {
     }
 
     private Message passedOn(Message request, @Nullable Subject crossing, Requester requester) {
-        byte[] headers = headers(request, requester.describe(rules.sharesClientInfo()));
-        return new Message(
-                there.apply(request.subject()), crossing, headers.length, content(headers, request), null, requester);
-    }
+        Message withInfo = RequestInfoHeader.add(request, requester.describe(rules.sharesClientInfo()));
+return new Message(there.apply(request.subject()), crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
+}
 
-    /** These headers with the payload of the request. A large payload is not copied. The caller releases the result. */
-    private static ByteBuf content(byte[] headers, Message request) {
-        ByteBuf old = request.content();
-        int payloadStart = old.readerIndex() + request.headerBytes();
-        int payloadBytes = old.readableBytes() - request.headerBytes();
-        if (ChunkedBuffer.isChunked(old)) {
-            return ChunkedBuffer.join(headers, old.slice(payloadStart, payloadBytes));
-        }
-        byte[] content = new byte[headers.length + payloadBytes];
-        System.arraycopy(headers, 0, content, 0, headers.length);
-        old.getBytes(payloadStart, content, headers.length, payloadBytes);
-        return Unpooled.wrappedBuffer(content);
-    }
-
-    /**
-     * Returns the headers of the request, and adds {@code Nats-Request-Info}, which names the client. If the client has sent a header with
-     * that name, it is dropped, because the client could impersonate another client.
-     */
-    private static byte[] headers(Message request, String client) {
-        ByteBuf content = request.content();
-        String original = content.toString(content.readerIndex(), request.headerBytes(), StandardCharsets.ISO_8859_1);
-        StringBuilder headers = new StringBuilder(original.lines().findFirst().orElse(VERSION)).append("\r\n");
-        original.lines()
-                .skip(1)
-                .filter(line -> !line.isEmpty() && !line.regionMatches(true, 0, INFO, 0, INFO.length() - 1))
-                .forEach(line -> headers.append(line).append("\r\n"));
-        return headers.append(INFO)
-                .append(new String(client.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1))
-                .append("\r\n\r\n")
-                .toString()
-                .getBytes(StandardCharsets.ISO_8859_1);
-    }
-
-    void removeExpiredReplyPaths() {
+void removeExpiredReplyPaths() {
         replies.removeExpired();
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream.publish;
 
+import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
@@ -75,7 +76,21 @@ public final class StreamCapture implements Subscriber {
         if (hasChangedSubjects && isRepeated(message)) {
             return true;
         }
-        ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
+        if (RequestInfoHeader.isIn(message)) {
+Message original = RequestInfoHeader.remove(message);
+try {
+store(original);
+} finally {
+original.content().release();
+}
+} else {
+store(message);
+}
+return true;
+}
+
+private void store(Message message) {
+ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
             PublishConditions.Builder conditions =
                     message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
@@ -89,10 +104,9 @@ public final class StreamCapture implements Subscriber {
         } catch (ApiException e) {
             if (ackTo != null) {
                 context.responses().send(ackTo, acks.refused(e.error()));
-            }
-        }
-        return true;
-    }
+}
+}
+}
 
     /** During an update, a message can match both an old subject and a new one. The router then delivers the same object twice. */
     @SuppressWarnings("ReferenceEquality")

@@ -1,0 +1,65 @@
+package io.stanchion.gateway.core.account;
+
+import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.Message;
+import java.nio.charset.StandardCharsets;
+import io.netty.buffer.Unpooled;
+/**
+ * The header {@code Nats-Request-Info}, which names the client of a request to an imported service. The caller releases the content of each
+ * result. A large payload is not copied.
+ */
+public final class RequestInfoHeader {
+    private static final String INFO = "Nats-Request-Info: ";
+    private static final String VERSION = "NATS/1.0";
+    private static final String LINE_END = "\r\n";
+
+    private RequestInfoHeader() {}
+
+    /** If the client has sent a header with that name, it is dropped, because the client could impersonate another client. */
+    static Message add(Message request, String client) {
+        String value = new String(client.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        return withHeaders(request, otherLines(request) + INFO + value + LINE_END + LINE_END);
+    }
+
+    /** Whether the message has come through an import, which has added the header. */
+    public static boolean isIn(Message message) {
+        return message.sender() instanceof ImportedService.Requester;
+    }
+
+    /** The message as its client has sent it. */
+    public static Message remove(Message request) {
+        String lines = otherLines(request);
+        return withHeaders(request, lines.equals(VERSION + LINE_END) ? "" : lines + LINE_END);
+    }
+
+    /** The header block without this header, and without the empty line at its end. */
+    private static String otherLines(Message request) {
+        ByteBuf content = request.content();
+        String original = content.toString(content.readerIndex(), request.headerBytes(), StandardCharsets.ISO_8859_1);
+        StringBuilder headers = new StringBuilder(original.lines().findFirst().orElse(VERSION)).append(LINE_END);
+        original.lines()
+                .skip(1)
+                .filter(line -> !line.isEmpty() && !line.regionMatches(true, 0, INFO, 0, INFO.length() - 1))
+                .forEach(line -> headers.append(line).append(LINE_END));
+        return headers.toString();
+    }
+
+    private static Message withHeaders(Message request, String block) {
+        byte[] headers = block.getBytes(StandardCharsets.ISO_8859_1);
+        return new Message(request.subject(), request.reply(), headers.length, content(headers, request), null, request.sender());
+    }
+
+    private static ByteBuf content(byte[] headers, Message request) {
+        ByteBuf old = request.content();
+        int payloadStart = old.readerIndex() + request.headerBytes();
+        int payloadBytes = old.readableBytes() - request.headerBytes();
+        if (ChunkedBuffer.isChunked(old)) {
+            return ChunkedBuffer.join(headers, old.slice(payloadStart, payloadBytes));
+        }
+        byte[] content = new byte[headers.length + payloadBytes];
+        System.arraycopy(headers, 0, content, 0, headers.length);
+        old.getBytes(payloadStart, content, headers.length, payloadBytes);
+        return Unpooled.wrappedBuffer(content);
+    }
+}
