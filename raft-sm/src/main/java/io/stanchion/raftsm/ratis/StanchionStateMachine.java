@@ -16,6 +16,7 @@ import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.Throttle;
 import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.stream.StreamReader;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
@@ -423,6 +424,11 @@ updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex()); if (isAnotherLead
     /** Reads this replica's messages, of whatever database it has at that time. */
     public MessageReader messages() {
         return new ReplicaMessages(() -> running().runs());
+    }
+
+    /** The streams of the database that is open now. */
+    public StreamReader streams() {
+        return running().streams();
     }
 
     /** The changes of the database that is open now. A leader keeps its database for the whole term. */
