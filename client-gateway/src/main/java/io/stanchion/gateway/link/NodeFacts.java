@@ -76,11 +76,11 @@ public final class NodeFacts {
     }
 
     /** The values of one other node, sorted; none while it is not connected. */
-public synchronized Set<String> ofPeer(String nodeId, Topic topic) {
-return peers.getOrDefault(nodeId, Map.of()).getOrDefault(topic, Set.of());
-}
+    public synchronized Set<String> ofPeer(String nodeId, Topic topic) {
+        return peers.getOrDefault(nodeId, Map.of()).getOrDefault(topic, Set.of());
+    }
 
-/** The values of this node and of the other connected nodes, sorted. */
+    /** The values of this node and of the other connected nodes, sorted. */
     public synchronized Set<String> ofAll(Topic topic) {
         return union(Stream.concat(Stream.of(own), peers.values().stream()), topic);
     }

@@ -217,10 +217,12 @@ public final class StanchionStateMachine extends BaseStateMachine {
             Replica.Applied applied = running().apply(entry, content(transaction));
             applyDurations.add(System.nanoTime() - begin);
             // first the events: an applied index promises that this node listens on the subjects of its streams
-applied.events().forEach(setup.role()::onReplicaEvent);
-updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex()); if (isAnotherLeading) {
+            applied.events().forEach(setup.role()::onReplicaEvent);
+            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            if (isAnotherLeading) {
                 clock.observe(appliedClockNanos());
-            } if (leadingTerm == entry.getTerm() && !applied.effects().isEmpty()) {
+            }
+            if (leadingTerm == entry.getTerm() && !applied.effects().isEmpty()) {
                 setup.role().onEffects(entry.getTerm(), applied.effects());
             }
             return CompletableFuture.completedFuture(Message.valueOf(RatisBytes.toRatis(applied.reply())));

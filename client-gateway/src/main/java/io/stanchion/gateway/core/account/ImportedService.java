@@ -1,7 +1,5 @@
 package io.stanchion.gateway.core.account;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
@@ -16,7 +14,6 @@ import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
-import java.nio.charset.StandardCharsets;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -129,10 +126,11 @@ final class ImportedService implements Subscriber, AutoCloseable {
 
     private Message passedOn(Message request, @Nullable Subject crossing, Requester requester) {
         Message withInfo = RequestInfoHeader.add(request, requester.describe(rules.sharesClientInfo()));
-return new Message(there.apply(request.subject()), crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
-}
+        return new Message(
+                there.apply(request.subject()), crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
+    }
 
-void removeExpiredReplyPaths() {
+    void removeExpiredReplyPaths() {
         replies.removeExpired();
     }
 

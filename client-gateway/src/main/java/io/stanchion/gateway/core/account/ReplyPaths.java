@@ -1,12 +1,12 @@
 package io.stanchion.gateway.core.account;
 
-import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChargedMap;
 import io.stanchion.gateway.core.router.Router;
@@ -139,13 +139,13 @@ final class ReplyPaths implements AutoCloseable {
                 path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient));
     }
 
-/** Clients read the sequences from the ack subject of a pulled message, so it stays. As with nats-server, acks need an import of their own. */
-private @Nullable Subject replyInImporter(Subject reply) {
-if (JetStreamDelivery.isAckSubject(reply)) {
-return reply;
-}
-return opposite == null ? null : opposite.open(reply);
-}
+    /** Clients read the sequences from the ack subject of a pulled message, so it stays. As with nats-server, acks need an import of their own. */
+    private @Nullable Subject replyInImporter(Subject reply) {
+        if (JetStreamDelivery.isAckSubject(reply)) {
+            return reply;
+        }
+        return opposite == null ? null : opposite.open(reply);
+    }
 
     private @Nullable Path take(Subject crossing, boolean isLast) {
         synchronized (lock) {

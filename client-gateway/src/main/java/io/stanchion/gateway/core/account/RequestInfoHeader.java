@@ -1,10 +1,11 @@
 package io.stanchion.gateway.core.account;
 
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.Message;
-import java.nio.charset.StandardCharsets;
 import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import java.nio.charset.StandardCharsets;
+
 /**
  * The header {@code Nats-Request-Info}, which names the client of a request to an imported service. The caller releases the content of each
  * result. A large payload is not copied.
@@ -47,7 +48,8 @@ public final class RequestInfoHeader {
 
     private static Message withHeaders(Message request, String block) {
         byte[] headers = block.getBytes(StandardCharsets.ISO_8859_1);
-        return new Message(request.subject(), request.reply(), headers.length, content(headers, request), null, request.sender());
+        return new Message(
+                request.subject(), request.reply(), headers.length, content(headers, request), null, request.sender());
     }
 
     private static ByteBuf content(byte[] headers, Message request) {

@@ -17,11 +17,11 @@ public final class JetStreamDelivery {
     private JetStreamDelivery() {}
 
     /** Whether this is the reply subject of a delivery. Clients cannot publish with one. */
-public static boolean isAckSubject(Subject reply) {
-return reply.startsWith(ACK);
-}
+    public static boolean isAckSubject(Subject reply) {
+        return reply.startsWith(ACK);
+    }
 
-/** The message as a client must see it: under the stored subject, and without the suffix. Any other message is returned as it is. */
+    /** The message as a client must see it: under the stored subject, and without the suffix. Any other message is returned as it is. */
     public static Message forClient(Message message) {
         Subject reply = message.reply();
         return reply == null || !reply.startsWith(ACK) ? message : withoutSuffix(message, reply);

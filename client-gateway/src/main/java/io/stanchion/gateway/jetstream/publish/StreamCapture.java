@@ -1,10 +1,10 @@
 package io.stanchion.gateway.jetstream.publish;
 
-import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import io.stanchion.gateway.jetstream.json.ApiException;
@@ -77,20 +77,20 @@ public final class StreamCapture implements Subscriber {
             return true;
         }
         if (RequestInfoHeader.isIn(message)) {
-Message original = RequestInfoHeader.remove(message);
-try {
-store(original);
-} finally {
-original.content().release();
-}
-} else {
-store(message);
-}
-return true;
-}
+            Message original = RequestInfoHeader.remove(message);
+            try {
+                store(original);
+            } finally {
+                original.content().release();
+            }
+        } else {
+            store(message);
+        }
+        return true;
+    }
 
-private void store(Message message) {
-ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
+    private void store(Message message) {
+        ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
             PublishConditions.Builder conditions =
                     message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
@@ -104,9 +104,9 @@ ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         } catch (ApiException e) {
             if (ackTo != null) {
                 context.responses().send(ackTo, acks.refused(e.error()));
-}
-}
-}
+            }
+        }
+    }
 
     /** During an update, a message can match both an old subject and a new one. The router then delivers the same object twice. */
     @SuppressWarnings("ReferenceEquality")

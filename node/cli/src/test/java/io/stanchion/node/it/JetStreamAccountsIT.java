@@ -1,28 +1,30 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import io.nats.client.Connection;
-import io.nats.client.api.ConsumerConfiguration;
-import java.io.IOException;
-import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamManagement;
-import io.nats.client.JetStreamOptions;
-import java.util.List;
-import java.util.Locale;
-import io.nats.client.Message;
-import io.nats.client.Nats;
-import io.nats.client.Options;
-import io.stanchion.testkit.Soak;
-import io.nats.client.api.StreamConfiguration;
-import io.nats.client.Subscription;
-import org.junit.jupiter.api.Test;
-import io.stanchion.testkit.TestOperator;
-import org.assertj.core.api.ThrowableAssert;
-import io.stanchion.testkit.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.Subscription;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.StreamConfiguration;
+import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.TestOperator;
+import io.stanchion.testkit.Timeouts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.assertj.core.api.ThrowableAssert;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 /** Which accounts have JetStream, with which limits, and how one account uses that of another. */
 class JetStreamAccountsIT {
     private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
@@ -45,7 +47,8 @@ class JetStreamAccountsIT {
               }
             }
             """;
-    private static final JetStreamOptions PATIENT = JetStreamOptions.builder().requestTimeout(Timeouts.TIMEOUT).build();
+    private static final JetStreamOptions PATIENT =
+            JetStreamOptions.builder().requestTimeout(Timeouts.TIMEOUT).build();
 
     private final List<AutoCloseable> resources = new ArrayList<>();
     private TestCluster cluster;
@@ -63,7 +66,10 @@ class JetStreamAccountsIT {
     }
 
     private Connection connect(Options.Builder options) throws IOException, InterruptedException {
-        Connection connection = Nats.connect(options.server("nats://127.0.0.1:" + cluster.nodes().get(0).clientPort()).connectionTimeout(Timeouts.TIMEOUT).build());
+        Connection connection = Nats.connect(
+                options.server("nats://127.0.0.1:" + cluster.nodes().get(0).clientPort())
+                        .connectionTimeout(Timeouts.TIMEOUT)
+                        .build());
         resources.add(0, connection);
         return connection;
     }
@@ -73,11 +79,17 @@ class JetStreamAccountsIT {
     }
 
     private static StreamConfiguration stream(String name) {
-        return StreamConfiguration.builder().name(name).subjects(name.toLowerCase(Locale.ROOT) + ".>").build();
+        return StreamConfiguration.builder()
+                .name(name)
+                .subjects(name.toLowerCase(Locale.ROOT) + ".>")
+                .build();
     }
 
     private static void assertRefused(int code, ThrowableAssert.ThrowingCallable request) {
-        assertThatThrownBy(request).isInstanceOfSatisfying(JetStreamApiException.class, refusal -> assertThat(refusal.getApiErrorCode()).isEqualTo(code));
+        assertThatThrownBy(request)
+                .isInstanceOfSatisfying(
+                        JetStreamApiException.class,
+                        refusal -> assertThat(refusal.getApiErrorCode()).isEqualTo(code));
     }
 
     @Test
@@ -94,7 +106,9 @@ class JetStreamAccountsIT {
         assertRefused(10027, () -> shop.addStream(stream("T")));
         assertRefused(10039, guest::getAccountStatistics);
 
-        cluster.nodes().get(0).reload(text -> text.replace("max_streams: 1", "max_streams: 2").replace("jetstream: enabled,", ""));
+        cluster.nodes()
+                .get(0)
+                .reload(text -> text.replace("max_streams: 1", "max_streams: 2").replace("jetstream: enabled,", ""));
         assertRefused(10039, lab::getAccountStatistics);
         await().until(() -> shop.getAccountStatistics().getLimits().getMaxStreams() == 2);
         shop.addStream(stream("T"));
@@ -105,18 +119,26 @@ class JetStreamAccountsIT {
         start(ACCOUNTS);
         logIn("shop").jetStreamManagement(PATIENT).addStream(stream("S"));
         Connection guest = logIn("guest");
-        JetStreamManagement imported = guest.jetStreamManagement(JetStreamOptions.builder(PATIENT).prefix("shop.api").build());
+        JetStreamManagement imported = guest.jetStreamManagement(
+                JetStreamOptions.builder(PATIENT).prefix("shop.api").build());
         imported.jetStream().publish("s.a", new byte[1]);
         assertThat(imported.getMessage("S", 1).getHeaders()).matches(headers -> headers == null || headers.isEmpty());
 
-        imported.addOrUpdateConsumer("S", ConsumerConfiguration.builder().durable("C").build());
+        imported.addOrUpdateConsumer(
+                "S", ConsumerConfiguration.builder().durable("C").build());
         Message pulled = imported.jetStream().getConsumerContext("S", "C").next(Timeouts.TIMEOUT);
         pulled.ackSync(Timeouts.TIMEOUT);
         assertThat(pulled.getSubject()).isEqualTo("s.a");
-        assertThat(imported.getConsumerInfo("S", "C").getAckFloor().getStreamSequence()).isEqualTo(1);
+        assertThat(imported.getConsumerInfo("S", "C").getAckFloor().getStreamSequence())
+                .isEqualTo(1);
 
         Subscription pushed = guest.subscribe("pushed");
-        imported.addOrUpdateConsumer("S", ConsumerConfiguration.builder().durable("P").deliverSubject("pushed").build());
+        imported.addOrUpdateConsumer(
+                "S",
+                ConsumerConfiguration.builder()
+                        .durable("P")
+                        .deliverSubject("pushed")
+                        .build());
         assertThat(pushed.nextMessage(Timeouts.TIMEOUT).getSubject()).isEqualTo("s.a");
     }
 
@@ -126,10 +148,20 @@ class JetStreamAccountsIT {
         TestOperator paying = new TestOperator();
         TestOperator other = paying.withNewAccount();
         String limits = ",\"limits\":{\"subs\":-1,\"payload\":-1,\"conn\":-1,\"disk_storage\":-1,\"streams\":1}";
-        start(TestCluster.LONG_LOGIN_TIMEOUT + "jetstream {}\noperator: %s\nresolver: MEMORY\nresolver_preload { %s: %s, %s: %s }\n"
-                .formatted(paying.operatorJwt(""), paying.accountId(), paying.accountJwt(1, limits), other.accountId(), other.accountJwt()));
-        JetStreamManagement enabled = connect(Options.builder().authHandler(Nats.staticCredentials(paying.credentials()))).jetStreamManagement(PATIENT);
-        JetStreamManagement disabled = connect(Options.builder().authHandler(Nats.staticCredentials(other.credentials()))).jetStreamManagement(PATIENT);
+        start(TestCluster.LONG_LOGIN_TIMEOUT
+                + "jetstream {}\noperator: %s\nresolver: MEMORY\nresolver_preload { %s: %s, %s: %s }\n"
+                        .formatted(
+                                paying.operatorJwt(""),
+                                paying.accountId(),
+                                paying.accountJwt(1, limits),
+                                other.accountId(),
+                                other.accountJwt()));
+        JetStreamManagement enabled = connect(
+                        Options.builder().authHandler(Nats.staticCredentials(paying.credentials())))
+                .jetStreamManagement(PATIENT);
+        JetStreamManagement disabled = connect(
+                        Options.builder().authHandler(Nats.staticCredentials(other.credentials())))
+                .jetStreamManagement(PATIENT);
 
         enabled.addStream(stream("S"));
 

@@ -1,19 +1,21 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.stanchion.testkit.LinkKind;
-import java.util.List;
 import io.stanchion.testkit.LoopbackPorts;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.Soak;
-import org.junit.jupiter.api.io.TempDir;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 /** JetStream through any node of a cluster, and through its links. */
 @Soak
 class JetStreamClusterIT {
@@ -58,9 +60,13 @@ class JetStreamClusterIT {
         }
 
         String leader = clients.get(0).streamInfo().text("/cluster/leader");
-        assertThat(clients.get(0).streamInfo().texts("/cluster/replicas", "/name")).hasSize(2).doesNotContain(leader);
-        JetStreamClient.eventually(() -> clients.get(0).api("STREAM.LEADER.STEPDOWN.S").has("'success':true"));
-        JetStreamClient.eventually(() -> assertThat(clients.get(0).streamInfo().text("/cluster/leader")).isNotEqualTo(leader));
+        assertThat(clients.get(0).streamInfo().texts("/cluster/replicas", "/name"))
+                .hasSize(2)
+                .doesNotContain(leader);
+        JetStreamClient.eventually(
+                () -> clients.get(0).api("STREAM.LEADER.STEPDOWN.S").has("'success':true"));
+        JetStreamClient.eventually(() ->
+                assertThat(clients.get(0).streamInfo().text("/cluster/leader")).isNotEqualTo(leader));
     }
 
     @Test
@@ -79,14 +85,22 @@ class JetStreamClusterIT {
     }
 
     @ParameterizedTest
-    @EnumSource(value = LinkKind.class, names = {"HUB", "SPOKE"})
-    void shouldReachTheJetStreamOnEitherSideOfALeafLinkByItsDomain(LinkKind kind, @TempDir Path store) throws Exception {
+    @EnumSource(
+            value = LinkKind.class,
+            names = {"HUB", "SPOKE"})
+    void shouldReachTheJetStreamOnEitherSideOfALeafLinkByItsDomain(LinkKind kind, @TempDir Path store)
+            throws Exception {
         int serverPort = LoopbackPorts.free(1);
         List<Integer> ports = LinkedCluster.freePorts(3);
-        LinkedCluster linked = closing(LinkedCluster.start(kind, ReferenceServer.Version.LATEST,
+        LinkedCluster linked = closing(LinkedCluster.start(
+                kind,
+                ReferenceServer.Version.LATEST,
                 kind.ofServer(serverPort, ports) + "jetstream { domain: far, store_dir: '" + store + "' }",
-                index -> kind.ofNode(ports.get(index), serverPort) + "jetstream { domain: near }\n", 3, List.of()));
-        JetStreamClient near = connect(linked.cluster(), linked.cluster().awaitFollower().clientPort());
+                index -> kind.ofNode(ports.get(index), serverPort) + "jetstream { domain: near }\n",
+                3,
+                List.of()));
+        JetStreamClient near =
+                connect(linked.cluster(), linked.cluster().awaitFollower().clientPort());
         JetStreamClient far = connect(linked.cluster(), linked.reference().port());
 
         useThroughLink(far, "near", "N");
@@ -100,7 +114,9 @@ class JetStreamClusterIT {
     private static void useThroughLink(JetStreamClient client, String domain, String name) throws IOException {
         String api = "$JS." + domain + ".API.";
         String consumer = "{'stream_name':'" + name + "','config':{'durable_name':'C','ack_policy':'explicit'}}";
-        JetStreamClient.eventually(() -> client.request(api + "STREAM.CREATE." + name, "{'name':'" + name + "'}").json().succeeds());
+        JetStreamClient.eventually(() -> client.request(api + "STREAM.CREATE." + name, "{'name':'" + name + "'}")
+                .json()
+                .succeeds());
         client.request(api + "CONSUMER.CREATE." + name + ".C", consumer).json().succeeds();
         JetStreamClient.eventually(() -> client.publish(name, "first").has("'seq':1,'domain':'" + domain + "'"));
         client.publish(name, "second").has("'seq':2");
@@ -109,6 +125,8 @@ class JetStreamClusterIT {
         assertThat(delivery.subject()).isEqualTo(name);
         client.ack(delivery, "+ACK");
 
-        client.request(api + "CONSUMER.INFO." + name + ".C", "").json().has("'ack_floor':{'stream_seq':1},'num_pending':1");
+        client.request(api + "CONSUMER.INFO." + name + ".C", "")
+                .json()
+                .has("'ack_floor':{'stream_seq':1},'num_pending':1");
     }
 }

@@ -86,7 +86,7 @@ final class ReadQueue implements AutoCloseable {
             try {
                 reader.accept(call);
             } catch (RuntimeException e) {
-                log.debug("a JetStream query has failed", e);
+                log.warn("a JetStream query has failed", e);
                 call.reply(CallForwarder.UNAVAILABLE);
             }
         }

@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery;
 
-import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.node.delivery.deadletter.DeadLetterRules;
+import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.command.SettingsProto;
 import java.util.concurrent.TimeUnit;
 
@@ -72,15 +72,20 @@ public record LeaderSettings(
 
     /** With a memory budget of at most this size. */
     LeaderSettings withMemoryCap(long bytes) {
-        return machine.getMaxMemoryBytes() <= bytes ? this : with(machine.toBuilder().setMaxMemoryBytes(bytes).build());
-}
+        return machine.getMaxMemoryBytes() <= bytes
+                ? this
+                : with(machine.toBuilder().setMaxMemoryBytes(bytes).build());
+    }
 
-LeaderSettings withJetStream(JetStreamSettings jetStream) {
-return jetStream.getEnabled() ? with(machine.toBuilder().setJetstream(jetStream).build()) : this;
-}
+    LeaderSettings withJetStream(JetStreamSettings jetStream) {
+        return jetStream.getEnabled()
+                ? with(machine.toBuilder().setJetstream(jetStream).build())
+                : this;
+    }
 
-private LeaderSettings with(SettingsProto changed) {
-return new LeaderSettings(changed,
+    private LeaderSettings with(SettingsProto changed) {
+        return new LeaderSettings(
+                changed,
                 graceMillis,
                 tickMillis,
                 heartbeatIntervalMillis,

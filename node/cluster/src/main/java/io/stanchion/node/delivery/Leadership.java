@@ -36,7 +36,7 @@ public final class Leadership implements AutoCloseable {
     // Guarded by the lock. The effective settings are derived from these fields.
     private LeaderSettings configured;
     private long memoryCapBytes = Long.MAX_VALUE;
-private JetStreamSettings jetStream = JetStreamSettings.getDefaultInstance();
+    private JetStreamSettings jetStream = JetStreamSettings.getDefaultInstance();
 
     private final AtomicReference<@Nullable LeaderTerm> current = new AtomicReference<>();
 
@@ -108,23 +108,23 @@ private JetStreamSettings jetStream = JetStreamSettings.getDefaultInstance();
     }
 
     /** Adds JetStream to the settings, like {@link #reconfigure}. The cluster must have its feature level. */
-public void configureJetStream(JetStreamSettings changed) {
-lock.lock();
-try {
-if (!changed.equals(jetStream)) {
-jetStream = changed;
-use(effective());
-}
-} finally {
-lock.unlock();
-}
-}
+    public void configureJetStream(JetStreamSettings changed) {
+        lock.lock();
+        try {
+            if (!changed.equals(jetStream)) {
+                jetStream = changed;
+                use(effective());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
 
-private LeaderSettings effective() {
-return configured.withMemoryCap(memoryCapBytes).withJetStream(jetStream);
-}
+    private LeaderSettings effective() {
+        return configured.withMemoryCap(memoryCapBytes).withJetStream(jetStream);
+    }
 
-private void use(LeaderSettings changed) {
+    private void use(LeaderSettings changed) {
         settings = changed;
         LeaderTerm leading = current.get();
         if (leading != null) {

@@ -1,25 +1,26 @@
 package io.stanchion.node.server;
 
+import io.stanchion.gateway.core.account.AccountRules;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.JwtVerifier;
+import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.resolver.AccountImports;
 import io.stanchion.node.resolver.AccountResolver;
-import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.node.resolver.ClaimReplies;
 import io.stanchion.node.server.lifecycle.CloseStack;
-import io.stanchion.gateway.net.GatewayConfig;
-import java.io.IOException;
-import java.time.Instant;
-import io.stanchion.gateway.security.jwt.JwtAuthenticator;
-import io.stanchion.gateway.security.JwtVerifier;
-import java.util.Map;
-import io.stanchion.gateway.net.NatsServer;
-import io.stanchion.node.config.NodeConfig;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import io.stanchion.node.task.PeriodicTask;
-import io.stanchion.gateway.core.router.Router;
-import java.util.concurrent.ScheduledExecutorService;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
 /** Keeps the accounts of the gateway up to date: from the configuration, or in operator mode from their JWTs. */
 final class ClientAccounts {
     private static final long IMPORTS_POLL_MILLIS = 1_000;
@@ -39,7 +40,8 @@ final class ClientAccounts {
         this.gateway = gateway;
         this.configured = Set.copyOf(config.accounts().rules().keySet());
         ClaimReplies replies = new ClaimReplies(gateway.serverName(), gateway.serverId());
-        this.resolver = !config.streaming().external().isOn() && gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator
+        this.resolver = !config.streaming().external().isOn()
+                        && gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator
                 ? AccountResolver.open(config.accounts(), dataDirectory, jwtAuthenticator, system, replies)
                 : null;
         this.imports = new AccountImports(gateway::change);
@@ -68,7 +70,9 @@ final class ClientAccounts {
             throw e;
         }
         followOperators();
-        configured.stream().filter(name -> !rules.containsKey(name)).forEach(name -> gateway.change(name, AccountRules.NONE));
+        configured.stream()
+                .filter(name -> !rules.containsKey(name))
+                .forEach(name -> gateway.change(name, AccountRules.NONE));
         rules.forEach(gateway::change);
         configured = Set.copyOf(rules.keySet());
     }
@@ -86,7 +90,8 @@ final class ClientAccounts {
         }
     }
 
-    @Nullable AccountResolver resolver() {
+    @Nullable
+    AccountResolver resolver() {
         return resolver;
     }
 }

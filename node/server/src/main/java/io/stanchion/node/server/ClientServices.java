@@ -1,15 +1,9 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.calls.CallContext;
-import io.stanchion.node.calls.FollowerAnswers;
-import io.stanchion.node.server.jetstream.JetStreamNode;
-import io.stanchion.node.server.jetstream.JetStreamParts;
-import io.stanchion.node.raft.Voters;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Requests;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
@@ -17,8 +11,6 @@ import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WarmUp;
-import io.stanchion.gateway.security.JwtVerifier;
-import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
@@ -32,6 +24,8 @@ import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.admin.NodeStatusCollector;
 import io.stanchion.node.admin.OldServerCheck;
 import io.stanchion.node.admin.StoredMessages;
+import io.stanchion.node.calls.CallContext;
+import io.stanchion.node.calls.FollowerAnswers;
 import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.DrainBarrier;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
@@ -47,13 +41,14 @@ import io.stanchion.node.delivery.acks.AckForwarder;
 import io.stanchion.node.delivery.deadletter.DeadLetterRules;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.peer.AdminCalls;
-import io.stanchion.node.resolver.AccountImports;
+import io.stanchion.node.raft.Voters;
 import io.stanchion.node.resolver.AccountResolver;
-import io.stanchion.node.resolver.ClaimReplies;
 import io.stanchion.node.server.external.ClientAccess;
 import io.stanchion.node.server.external.ExternalClientAccess;
 import io.stanchion.node.server.external.LinkedPartitionAccess;
 import io.stanchion.node.server.external.PartitionClaim;
+import io.stanchion.node.server.jetstream.JetStreamNode;
+import io.stanchion.node.server.jetstream.JetStreamParts;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.task.PeriodicTask;
 import io.stanchion.proto.LargeRecord;
@@ -65,7 +60,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -86,7 +80,6 @@ final class ClientServices {
     private static final int FRAMES_BITS = 20;
 
     private static final long ACKS_POLL_MILLIS = 250;
-    
 
     private final NodeConfig config;
     private final LocalReplica replica;
@@ -97,8 +90,6 @@ final class ClientServices {
 
     /** Completes when the classes behind the client port are loaded, if the first client should not wait for them. */
     private volatile CompletableFuture<Void> warmUp = CompletableFuture.completedFuture(null);
-
-    
 
     /** The accounts with streaming, excluding the home account. */
     private volatile Set<String> moreStreaming;
@@ -118,10 +109,10 @@ final class ClientServices {
 
     private final ClientAccounts clientAccounts;
 
-/** Null if JetStream is off. */
-private final @Nullable JetStreamNode jetStream;
+    /** Null if JetStream is off. */
+    private final @Nullable JetStreamNode jetStream;
 
-private final Leadership leadership;
+    private final Leadership leadership;
     private final ReplicaRole role;
     private final Inventory inventory;
 
@@ -143,11 +134,11 @@ private final Leadership leadership;
             CloseStack closeStack)
             throws IOException, InterruptedException {
         this.config = config;
-        
+
         this.moreStreaming = config.accounts().moreStreaming();
         this.deadLetters = ComponentConfigs.leader(config).deadLetters();
         this.admin = config.admin();
-        
+
         this.replica = replica;
         this.timers = timers;
         this.closeStack = closeStack;
@@ -183,7 +174,7 @@ private final Leadership leadership;
                     (admitting, factory) -> newService(QualifiedName.HOME, admitting, () -> true, factory));
             this.own = null;
             this.gateway = NatsServer.withoutClients(config.gateway(), accounts);
-            
+
         } else {
             Router home = accounts.named(config.accounts().streaming()).router();
             PartitionClaim claim = partition.claimOverLinks(config, home, closeStack);
@@ -195,9 +186,9 @@ private final Leadership leadership;
             this.access = claim == null ? own : new LinkedPartitionAccess(own, claim, home);
             this.gateway =
                     NatsServer.prepare(config.gateway(), accounts, replica.log()::isSaturated, links::isComplete);
-            
         }
-        this.clientAccounts = new ClientAccounts(config, dataDirectory, gateway, accounts.system().router());
+        this.clientAccounts = new ClientAccounts(
+                config, dataDirectory, gateway, accounts.system().router());
         this.leadership = closeStack.add("leadership", newLeadership(member));
         this.inventory = new Inventory(
                 replica.machine().view(),
@@ -206,8 +197,8 @@ private final Leadership leadership;
                 new ClientLocator(config.cluster().nodeId(), paths),
                 this::logNanos);
         this.role = new ReplicaRole(lines, leadership, replica, access);
-        this.jetStream = newJetStream(accounts, links, reports); 
-reports.register(role);
+        this.jetStream = newJetStream(accounts, links, member, reports);
+        reports.register(role);
         replica.log().onSaturationEnded(gateway::resumePublishers);
         links.onClientAddresses(gateway::advertise);
         keepPublishOrder(links);
@@ -226,28 +217,48 @@ reports.register(role);
         gateway.orderBy(barrier);
     }
 
-    private @Nullable JetStreamNode newJetStream(Accounts accounts, ClusterLinks links, ReplicaEvents reports) {
-CallContext calls = new CallContext(config.cluster().nodeId(), links, replica.raft()::leader, replica.raft()::term,
-    new Voters(replica.raft())::areQuorum, replica.machine()::appliedIndex, Timers.of(timers), System::nanoTime);
-boolean isOn = config.jetStream().isOn();
-links.onLeaderFrames(new FollowerAnswers(calls, () -> isOn && role.isOpen())::onFrame);
-if (!isOn) {
-return null;
-}
-JetStreamNode node = new JetStreamNode(config, new JetStreamParts(accounts, gateway, links, replica.machine(), replica.raft(), replica.group(), replica.log(), leadership, calls));
-reports.register(node);
-return node;
-}
+    private @Nullable JetStreamNode newJetStream(
+            Accounts accounts, ClusterLinks links, ClusterMember member, ReplicaEvents reports) {
+        CallContext calls = new CallContext(
+                config.cluster().nodeId(),
+                links,
+                replica.raft()::leader,
+                replica.raft()::term,
+                new Voters(replica.raft())::areQuorum,
+                replica.machine()::appliedIndex,
+                Timers.of(timers),
+                System::nanoTime);
+        boolean isOn = config.jetStream().isOn();
+        links.onLeaderFrames(new FollowerAnswers(calls, () -> isOn && role.isOpen())::onFrame);
+        if (!isOn) {
+            return null;
+        }
+        JetStreamNode node = new JetStreamNode(
+                config,
+                new JetStreamParts(
+                        accounts,
+                        gateway,
+                        links,
+                        replica.machine(),
+                        replica.raft(),
+                        replica.group(),
+                        replica.log(),
+                        leadership,
+                        calls,
+                        member.reports()::onLeaderFault));
+        reports.register(node);
+        return node;
+    }
 
-/** Called before this node answers the request of a new leader for its acks. */
-private void onNewTerm(Accounts accounts, long term) {
-accounts.onNewTerm(Term.of(term));
-if (jetStream != null) {
-jetStream.resendCalls();
-}
-}
+    /** Called before this node answers the request of a new leader for its acks. */
+    private void onNewTerm(Accounts accounts, long term) {
+        accounts.onNewTerm(Term.of(term));
+        if (jetStream != null) {
+            jetStream.resendCalls();
+        }
+    }
 
-private AccountBuses newPaths(Accounts accounts) {
+    private AccountBuses newPaths(Accounts accounts) {
         return new AccountBuses(
                 newPath(bus), account -> newPath(accounts.named(account).router()));
     }
@@ -342,11 +353,11 @@ private AccountBuses newPaths(Accounts accounts) {
         closeStack.add("last acks", acks.uncommitted()); // after the clients are gone
         closeStack.add("streaming service", access).start();
         if (jetStream != null) {
-closeStack.add("JetStream", jetStream).start(timers);
-}
-closeStack.add("gateway", gateway);
+            closeStack.add("JetStream", jetStream).start(timers);
+        }
+        closeStack.add("gateway", gateway);
         clientAccounts.start(timers, closeStack);
-var unused = timers.scheduleWithFixedDelay(
+        var unused = timers.scheduleWithFixedDelay(
                 new PeriodicTask("sending acks again", acks.uncommitted()::resendOverdue),
                 ACKS_POLL_MILLIS,
                 ACKS_POLL_MILLIS,
@@ -404,11 +415,14 @@ var unused = timers.scheduleWithFixedDelay(
 
     /** Applies the settings that can change while clients are connected. Any thread. */
     void reconfigure(NodeConfig changed) throws IOException {
-        GatewayConfig running = config.gateway().toBuilder().webSocket(gateway.webSocket()).build();
-clientAccounts.reconfigure(ComponentConfigs.reloaded(running, changed.gateway()), changed.accounts().rules());
-admin = admin.reloaded(changed.admin());
-reconfigureJetStream(changed);
-serveMore(changed.accounts());
+        GatewayConfig running =
+                config.gateway().toBuilder().webSocket(gateway.webSocket()).build();
+        clientAccounts.reconfigure(
+                ComponentConfigs.reloaded(running, changed.gateway()),
+                changed.accounts().rules());
+        admin = admin.reloaded(changed.admin());
+        reconfigureJetStream(changed);
+        serveMore(changed.accounts());
     }
 
     private void serveMore(AccountsConfig changed) {
@@ -422,28 +436,29 @@ serveMore(changed.accounts());
     }
 
     /** Applies the limits and the accounts of JetStream. Any thread. */
-void reconfigureJetStream(NodeConfig changed) {
-if (jetStream != null) {
-jetStream.reconfigure(changed.jetStream());
-}
-}
+    void reconfigureJetStream(NodeConfig changed) {
+        if (jetStream != null) {
+            jetStream.reconfigure(changed.jetStream());
+        }
+    }
 
-/** Why JetStream is configured but not served, in a few words; empty otherwise. Any thread. */
-String jetStreamUnreadyReason() {
-return jetStream == null ? "" : jetStream.unreadyReason();
-}
+    /** Why JetStream is configured but not served, in a few words; empty otherwise. Any thread. */
+    String jetStreamUnreadyReason() {
+        return jetStream == null ? "" : jetStream.unreadyReason();
+    }
 
-/** Whether no response is waiting for a reconnecting client. */
-boolean hasAnsweredAll() {
-return access.hasAnsweredAll() && (jetStream == null || jetStream.hasAnsweredAll());
-}
+    /** Whether no response is waiting for a reconnecting client. */
+    boolean hasAnsweredAll() {
+        return access.hasAnsweredAll() && (jetStream == null || jetStream.hasAnsweredAll());
+    }
 
-/** Null if JetStream is off. */
-@Nullable JetStreamNode jetStream() {
-return jetStream;
-}
+    /** Null if JetStream is off. */
+    @Nullable
+    JetStreamNode jetStream() {
+        return jetStream;
+    }
 
-MessageBus bus() {
+    MessageBus bus() {
         return bus;
     }
 

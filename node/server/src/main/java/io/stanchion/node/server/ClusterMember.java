@@ -1,6 +1,5 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.peer.WallClock;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.admin.AdminService;
@@ -26,6 +25,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.digest.ReplicaComparison;
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.peer.WallClock;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
@@ -69,7 +69,7 @@ final class ClusterMember {
     private final LatencyMonitor latencyMonitor;
     private final MembershipTask attendance;
     private final ReplicaReports reports;
-private final long startNanos = WallClock.nanos();
+    private final long startNanos = WallClock.nanos();
 
     /** Builds all components without starting them. */
     ClusterMember(
@@ -110,7 +110,8 @@ private final long startNanos = WallClock.nanos();
                 quarantine::quarantine,
                 TimeUnit.MILLISECONDS.toNanos(config.cluster().compareMillis()),
                 System::nanoTime);
-        this.level = new FeatureLevelUpgrader( this::membersForLevel,
+        this.level = new FeatureLevelUpgrader(
+                this::membersForLevel,
                 links::peerVersion,
                 replica.machine()::featureLevel,
                 this::mayRaiseLevel,
@@ -265,21 +266,23 @@ private final long startNanos = WallClock.nanos();
     }
 
     /** A member that cannot open its data must be able to go back to its version. */
-private boolean mayRaiseLevel() {
-return replica.group().allMembersRespond() || (replica.raft().isLeaderReady() && isNewWithJetStream());
-}
+    private boolean mayRaiseLevel() {
+        return replica.group().allMembersRespond() || (replica.raft().isLeaderReady() && isNewWithJetStream());
+    }
 
-private List<String> membersForLevel() {
-boolean isNew = isNewWithJetStream();
-return members().stream().filter(id -> !isNew || id.equals(config.cluster().nodeId()) || links.isConnected(id)).toList();
-}
+    private List<String> membersForLevel() {
+        boolean isNew = isNewWithJetStream();
+        return members().stream()
+                .filter(id -> !isNew || id.equals(config.cluster().nodeId()) || links.isConnected(id))
+                .toList();
+    }
 
-/** A cluster that was founded while this node ran serves JetStream with any majority. Its absent members have no data to lose. */
-private boolean isNewWithJetStream() {
-return config.jetStream().isOn() && replica.machine().view().foundedNanos() >= startNanos;
-}
+    /** A cluster that was founded while this node ran serves JetStream with any majority. Its absent members have no data to lose. */
+    private boolean isNewWithJetStream() {
+        return config.jetStream().isOn() && replica.machine().view().foundedNanos() >= startNanos;
+    }
 
-private List<String> members() {
+    private List<String> members() {
         return replica.raft().members().stream().map(GroupMember::nodeId).toList();
     }
 

@@ -1,12 +1,12 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.server.jetstream.JetStreamNode;
-import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
+import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.raftsm.store.HeapCheck;
 import java.io.IOException;
 import java.util.Optional;
@@ -29,9 +29,9 @@ public final class HeapRequirement {
     private static final double LINK_LOGINS_PART = 1.0 / LinkContext.LOGIN_PART;
 
     /** Open requests of JetStream clients, and those that wait for the leader. */
-private static final double JETSTREAM_PART = 1.0 / JetStreamResources.HEAP_PART + 1.0 / JetStreamNode.CALLS_PART;
+    private static final double JETSTREAM_PART = 1.0 / JetStreamResources.HEAP_PART + 1.0 / JetStreamNode.CALLS_PART;
 
-/** The rest is for the program and the garbage collector. */
+    /** The rest is for the program and the garbage collector. */
     private static final double USABLE_PART = 0.9;
 
     private static final long STEP_BYTES = 64 * MIB;
@@ -42,7 +42,7 @@ private static final double JETSTREAM_PART = 1.0 / JetStreamResources.HEAP_PART 
     /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all limits at once. */
     public static Optional<String> warning(NodeConfig config, long heapBytes) {
         double jetStreamPart = config.jetStream().isOn() ? JETSTREAM_PART : 0;
-if (isEnough(config, heapBytes, jetStreamPart)) {
+        if (isEnough(config, heapBytes, jetStreamPart)) {
             return Optional.empty();
         }
         return Optional.of(

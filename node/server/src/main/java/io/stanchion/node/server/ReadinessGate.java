@@ -121,8 +121,8 @@ final class ReadinessGate {
         } else if (waitsForLinks()) {
             remind("the links cannot open: " + serverLinks.unreadyReason());
         } else if (!clients.jetStreamUnreadyReason().isEmpty() && mayWaitForFeatures()) {
-remind(clients.jetStreamUnreadyReason());
-} else if (importWait.isWaiting()) {
+            remind(clients.jetStreamUnreadyReason());
+        } else if (importWait.isWaiting()) {
             importWait.replicate();
             if (recovered.complete(null)) {
                 nextWordNanos = System.nanoTime();
@@ -139,17 +139,18 @@ remind(clients.jetStreamUnreadyReason());
 
     /** A partition cannot serve anybody without its links. */
     private boolean waitsForLinks() {
-        return !serverLinks.unreadyReason().isEmpty() && (mayWaitForFeatures() || clients.access() instanceof LinkedPartitionAccess);
-}
+        return !serverLinks.unreadyReason().isEmpty()
+                && (mayWaitForFeatures() || clients.access() instanceof LinkedPartitionAccess);
+    }
 
-private boolean mayWaitForFeatures() {
-if (featuresDeadlineNanos == null) {
-featuresDeadlineNanos = System.nanoTime() + FEATURES_WAIT_NANOS;
-}
-return System.nanoTime() - featuresDeadlineNanos < 0;
-}
+    private boolean mayWaitForFeatures() {
+        if (featuresDeadlineNanos == null) {
+            featuresDeadlineNanos = System.nanoTime() + FEATURES_WAIT_NANOS;
+        }
+        return System.nanoTime() - featuresDeadlineNanos < 0;
+    }
 
-private void remind(String reason) {
+    private void remind(String reason) {
         if (System.nanoTime() - nextWordNanos >= 0) {
             hasWaitedLong = true;
             nextWordNanos = System.nanoTime() + NEXT_WORD_NANOS;
@@ -188,10 +189,10 @@ private void remind(String reason) {
             log.warn("the links to other servers stay closed: {}", linksUnready);
         }
         String jetStreamUnready = clients.jetStreamUnreadyReason();
-if (!jetStreamUnready.isEmpty()) {
-log.warn("{}", jetStreamUnready);
-}
-openLinksWhenReady();
+        if (!jetStreamUnready.isEmpty()) {
+            log.warn("{}", jetStreamUnready);
+        }
+        openLinksWhenReady();
         importWait.logEnd();
         links.announce(clients.gateway().addresses());
         log.info("Server is ready");

@@ -1,14 +1,14 @@
 package io.stanchion.node.server;
 
-import java.util.function.Consumer;
 import io.stanchion.node.server.jetstream.JetStreamNode;
-import org.jspecify.annotations.Nullable;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.ratis.RoleListener;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dispatches the events of the state machine.
@@ -22,8 +22,8 @@ final class ReplicaEvents implements RoleListener {
     private final List<DataObserver> dataWatchers = new CopyOnWriteArrayList<>();
     private final Runnable writeGuard;
 
-/** Null if JetStream is off. It learns of a term before the term begins, so that it can still change the leader's settings. */
-private volatile @Nullable JetStreamNode jetStream;
+    /** Null if JetStream is off. It learns of a term before the term begins, so that it can still change the leader's settings. */
+    private volatile @Nullable JetStreamNode jetStream;
 
     /** Receives leadership changes and the effects that the leader must perform. The threads are those of {@link RoleListener}. */
     interface RoleObserver {
@@ -53,10 +53,10 @@ private volatile @Nullable JetStreamNode jetStream;
     }
 
     void register(JetStreamNode jetStream) {
-this.jetStream = jetStream;
-}
+        this.jetStream = jetStream;
+    }
 
-/** @param writeGuard see {@link RoleListener#beforeWrite} */
+    /** @param writeGuard see {@link RoleListener#beforeWrite} */
     ReplicaEvents(Runnable writeGuard) {
         this.writeGuard = writeGuard;
     }
@@ -72,7 +72,7 @@ this.jetStream = jetStream;
     @Override
     public void onLeaderReady(long term) {
         tellJetStream(node -> node.onLeaderReady(term));
-roleWatchers.forEach(watcher -> watcher.onLeaderReady(term));
+        roleWatchers.forEach(watcher -> watcher.onLeaderReady(term));
     }
 
     @Override
@@ -83,29 +83,29 @@ roleWatchers.forEach(watcher -> watcher.onLeaderReady(term));
     @Override
     public void onNotLeader() {
         tellJetStream(JetStreamNode::onNotLeader);
-roleWatchers.forEach(RoleObserver::onNotLeader);
+        roleWatchers.forEach(RoleObserver::onNotLeader);
     }
 
     @Override
     public void onLeaderChanged(String leaderNodeId) {
         tellJetStream(JetStreamNode::resendCalls);
-roleWatchers.forEach(watcher -> watcher.onLeaderChanged(leaderNodeId));
+        roleWatchers.forEach(watcher -> watcher.onLeaderChanged(leaderNodeId));
     }
 
     @Override
     public void onReplicaEvent(ReplicaEvent replicaEvent) {
         tellJetStream(node -> node.onReplicaEvent(replicaEvent));
-dataWatchers.forEach(watcher -> watcher.onReplicaEvent(replicaEvent));
+        dataWatchers.forEach(watcher -> watcher.onReplicaEvent(replicaEvent));
     }
 
     private void tellJetStream(Consumer<JetStreamNode> event) {
-JetStreamNode node = jetStream;
-if (node != null) {
-event.accept(node);
-}
-}
+        JetStreamNode node = jetStream;
+        if (node != null) {
+            event.accept(node);
+        }
+    }
 
-@Override
+    @Override
     public void beforeWrite() {
         writeGuard.run();
     }

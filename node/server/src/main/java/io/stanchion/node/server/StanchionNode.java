@@ -198,7 +198,8 @@ public final class StanchionNode implements AutoCloseable {
     private void run() throws IOException, InterruptedException {
         boolean isReadySoon = config.cluster().isStandalone()
                 && storage.data().stage() == DataDirectory.Stage.NEW
-                && !config.streaming().waitsForImport() && !config.jetStream().isOn();
+                && !config.streaming().waitsForImport()
+                && !config.jetStream().isOn();
         clients.warmUp();
         closeStack.add("log", replica.log()).start();
         closeStack.add("peers", links);
@@ -300,7 +301,7 @@ public final class StanchionNode implements AutoCloseable {
     public void reconfigure(NodeConfig changed) {
         clients.access().onChannelsListed(changed.streaming().limits().listedChannels());
         clients.reconfigure(ComponentConfigs.leader(changed));
-clients.reconfigureJetStream(changed);
+        clients.reconfigureJetStream(changed);
     }
 
     /** Reloads this node's certificates or shared secret. Connections to other nodes stay open; any thread. */

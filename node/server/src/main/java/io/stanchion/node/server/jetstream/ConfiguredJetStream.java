@@ -1,17 +1,18 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.AccountJwtCache;
-import java.util.Comparator;
-import java.util.function.Consumer;
-import io.stanchion.proto.command.JetStreamAccountLimits;
-import io.stanchion.node.config.JetStreamConfig;
-import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
-import io.stanchion.gateway.security.JwtVerifier;
+import io.stanchion.node.config.JetStreamConfig;
+import io.stanchion.proto.command.JetStreamAccountLimits;
+import io.stanchion.proto.command.JetStreamSettings;
+import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** JetStream as this node's configuration and its account JWTs have it. The settings in force are those of the leader. Thread-safe. */
 final class ConfiguredJetStream {
     private final Consumer<String> onJwtChanged;
@@ -49,7 +50,8 @@ final class ConfiguredJetStream {
     boolean isEnabledIn(String account) {
         AccountJwtCache known = jwts;
         if (known == null) {
-            return settings.getAccountsList().stream().anyMatch(limits -> limits.getAccount().equals(account));
+            return settings.getAccountsList().stream()
+                    .anyMatch(limits -> limits.getAccount().equals(account));
         }
         AccountJwt jwt = known.find(account);
         return jwt != null && jwt.jetStream() != null;

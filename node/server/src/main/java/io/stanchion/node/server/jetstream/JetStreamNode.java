@@ -1,30 +1,31 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
-import io.stanchion.gateway.core.account.Account;
-import io.stanchion.proto.jetstream.Advisory;
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.node.calls.CallForwarder;
 import io.stanchion.node.calls.CallServer;
-import io.stanchion.proto.jetstream.ClusterInfo;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.node.config.JetStreamConfig;
-import io.stanchion.proto.command.JetStreamSettings;
-import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.proto.jetstream.LeaderFrame;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.LeaderFrame;
+import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.version.FeatureLevel;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * JetStream on one node. It offers this node's settings to the leader's term, and runs the services of the accounts while the replicated
  * settings have JetStream on. Those settings imply the feature level. Thread-safe.
@@ -46,36 +47,49 @@ public final class JetStreamNode implements AutoCloseable {
     private final LeaderQueries queries;
     private final CallServer server;
     private final CallForwarder calls;
-private final JetStreamResources resources = new JetStreamResources();
+    private final JetStreamResources resources = new JetStreamResources();
     private final AtomicBoolean isProposalOutdated = new AtomicBoolean(true);
 
     /** The replicated settings, with this node's domain. */
     private volatile JetStreamSettings inForce = JetStreamSettings.getDefaultInstance();
 
     /** The source of {@link #inForce}. Owned by the timer thread. */
-private ReplicatedSettings replicated = ReplicatedSettings.NONE;
+    private ReplicatedSettings replicated = ReplicatedSettings.NONE;
 
-/** Builds all components without starting them. */
+    /** Builds all components without starting them. */
     public JetStreamNode(NodeConfig config, JetStreamParts parts) {
         this.parts = parts;
         this.configured = new ConfiguredJetStream(config.jetStream(), this::onJwtChanged);
         this.catalog = new StreamCatalog(configured::isEnabledIn, this::newService);
-        this.group = new RaftGroupInfo(config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
+        this.group = new RaftGroupInfo(
+                config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
         this.queries = new LeaderQueries(parts, catalog, group);
         this.server = new CallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
-        this.calls = new CallForwarder(parts.calls(), frame -> server.onFrame(parts.calls().nodeId(), frame),
-                Runtime.getRuntime().maxMemory() / CALLS_PART, parts.links().process() << CALL_NUMBER_BITS);
+        this.calls = new CallForwarder(
+                parts.calls(),
+                frame -> server.onFrame(parts.calls().nodeId(), frame),
+                Runtime.getRuntime().maxMemory() / CALLS_PART,
+                parts.links().process() << CALL_NUMBER_BITS);
         configured.follow(parts.gateway().authenticator().jwtVerifier());
         parts.links().onLeaderFrames(this::onFrame);
-        //PORTS
+        // CONSUMERS parts.leadership().serveJetStream(new JetStreamPorts(account ->
+        // parts.accounts().named(account).router(), parts.machine()::streams, this::publish));
     }
 
     private JetStreamService newService(Account account) {
-        return new JetStreamService(new JetStreamContext(account.name(), account.router(), parts.log(), calls, parts.calls().timers(), () -> inForce, group::describe, resources));
+        return new JetStreamService(new JetStreamContext(
+                account.name(),
+                account.router(),
+                parts.log(),
+                calls,
+                parts.calls().timers(),
+                () -> inForce,
+                group::describe,
+                resources));
     }
 
     /** Sends an advisory to the subscribers in an account. */
-    private void publish(String account, Advisory advisory) {
+    void publish(String account, Advisory advisory) {
         JetStreamService service = catalog.services().get(account);
         if (service != null) {
             service.publish(advisory);
@@ -104,21 +118,29 @@ private ReplicatedSettings replicated = ReplicatedSettings.NONE;
                 catalog.add(account);
             }
         });
-        var unused = timers.scheduleWithFixedDelay(new PeriodicTask("following the settings of JetStream", this::poll), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = timers.scheduleWithFixedDelay(
+                new PeriodicTask("following the settings of JetStream", this::poll),
+                0,
+                POLL_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     private void poll() {
         offerSettings();
         ReplicatedSettings present = parts.machine().view().settings();
-if (present.equals(replicated) || present.equals(ReplicatedSettings.NONE)) { // a replica has none while it installs a checkpoint
-return;
-}
-replicated = present;
-JetStreamSettings settings = replicated.jetStream().settings().toBuilder().setDomain(configured.domain()).build();
+        if (present.equals(replicated)
+                || present.equals(ReplicatedSettings.NONE)) { // a replica has none while it installs a checkpoint
+            return;
+        }
+        replicated = present;
+        JetStreamSettings settings = replicated.jetStream().settings().toBuilder()
+                .setDomain(configured.domain())
+                .build();
         if (settings.getEnabled() && !inForce.getEnabled()) {
             log.info("JetStream is served");
         } else if (!settings.getEnabled() && inForce.getEnabled()) {
-            log.warn("JetStream is not served any more, because it is off on the leader; give all nodes the same settings");
+            log.warn(
+                    "JetStream is not served any more, because it is off on the leader; give all nodes the same settings");
         }
         inForce = settings;
         catalog.serve(settings.getEnabled());
@@ -154,17 +176,24 @@ JetStreamSettings settings = replicated.jetStream().settings().toBuilder().setDo
         offerSettings();
         queries.onLeaderReady();
         server.onLeaderReady(term);
-if (group.nodeCount() > 1) {
-parts.calls().timers().schedule(0, this::announceLeader);
-}
+        if (group.nodeCount() > 1) {
+            parts.calls().timers().schedule(0, this::announceLeader);
+        }
     }
 
     private void announceLeader() {
-Advisory elected = Advisory.newBuilder().setKind(Advisory.Kind.STREAM_LEADER_ELECTED).setCluster(group.describe()).build();
-services().values().forEach(service -> service.streamNames().forEach(name -> service.publish(elected.toBuilder().setStream(name).build())));
-}
+        Advisory elected = Advisory.newBuilder()
+                .setKind(Advisory.Kind.STREAM_LEADER_ELECTED)
+                .setCluster(group.describe())
+                .build();
+        services()
+                .values()
+                .forEach(service -> service.streamNames()
+                        .forEach(name -> service.publish(
+                                elected.toBuilder().setStream(name).build())));
+    }
 
-public void onNotLeader() {
+    public void onNotLeader() {
         server.onNotLeader();
     }
 
@@ -188,11 +217,11 @@ public void onNotLeader() {
     }
 
     /** Whether no response is waiting for a reconnecting client. */
-public boolean hasAnsweredAll() {
-return services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
-}
+    public boolean hasAnsweredAll() {
+        return services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
+    }
 
-public LeaderCalls calls() {
+    public LeaderCalls calls() {
         return calls;
     }
 
@@ -206,6 +235,6 @@ public LeaderCalls calls() {
         catalog.close();
         calls.close();
         server.close();
-resources.close();
+        resources.close();
     }
 }

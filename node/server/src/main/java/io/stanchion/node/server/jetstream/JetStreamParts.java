@@ -1,15 +1,29 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.node.calls.CallContext;
 import io.stanchion.node.cluster.ClusterLinks;
-import io.stanchion.node.delivery.Leadership;
-import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.node.cluster.leader.RaftAdmin;
+import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.raft.RaftNode;
-import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
-/** The components of a node that JetStream is built on. */
-public record JetStreamParts(Accounts accounts, NatsServer gateway, ClusterLinks links, StanchionStateMachine machine, RaftNode raft, RaftAdmin group,
-    StreamLog log, Leadership leadership, CallContext calls) {}
+import java.util.function.BiConsumer;
+
+/**
+ * The components of a node that JetStream is built on.
+ *
+ * @param onLeaderFault learns that this leader has read corrupt data
+ */
+public record JetStreamParts(
+        Accounts accounts,
+        NatsServer gateway,
+        ClusterLinks links,
+        StanchionStateMachine machine,
+        RaftNode raft,
+        RaftAdmin group,
+        StreamLog log,
+        Leadership leadership,
+        CallContext calls,
+        BiConsumer<String, Throwable> onLeaderFault) {}

@@ -1,26 +1,31 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.node.calls.LeaderWork;
+import io.stanchion.node.delivery.Leadership;
+import io.stanchion.node.storage.CorruptDataException;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountInfo;
 import io.stanchion.proto.jetstream.ApiError;
-import java.util.function.Consumer;
 import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
-import io.stanchion.proto.JetStreamError;
-import io.stanchion.node.calls.LeaderWork;
-import io.stanchion.node.delivery.Leadership;
 import io.stanchion.proto.jetstream.ListQuery;
-import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.proto.jetstream.MessageQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
-import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamQuery;
-import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.model.view.Listing;
+import io.stanchion.raftsm.ratis.StanchionStateMachine;
+import io.stanchion.raftsm.store.stream.StreamEntry;
+import io.stanchion.raftsm.store.stream.StreamReader;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
 /** Answers the queries of gateways while this node leads: those about consumers on {@code leader-term}, the others from the store. Thread-safe. */
 final class LeaderQueries implements LeaderWork {
     /** A page of a list ends after this size, so that a client with the default {@code max_payload} can take its JSON. */
@@ -33,6 +38,7 @@ final class LeaderQueries implements LeaderWork {
     private final Leadership leadership;
     private final StreamCatalog catalog;
     private final RaftGroupInfo group;
+    private final BiConsumer<String, Throwable> onFault;
     private volatile long leadingSinceNanos;
 
     LeaderQueries(JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group) {
@@ -40,6 +46,7 @@ final class LeaderQueries implements LeaderWork {
         this.leadership = parts.leadership();
         this.catalog = catalog;
         this.group = group;
+        this.onFault = parts.onLeaderFault();
     }
 
     void onLeaderReady() {
@@ -48,7 +55,7 @@ final class LeaderQueries implements LeaderWork {
 
     @Override
     public boolean onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
-        return leadership.onConsumerRequest(account, request, onReply);
+        return leadership.execute(() -> {}); // CONSUMERS leadership.onConsumerRequest(account, request, onReply);
     }
 
     @Override
@@ -59,20 +66,28 @@ final class LeaderQueries implements LeaderWork {
         } else if (stream == null || (query.getMessage().getDirect() && !stream.getAllowDirect())) {
             onReply.accept(failure(JetStreamError.STREAM_NOT_FOUND.toProto()));
         } else if (query.hasConsumerInfo() || query.hasConsumers()) {
-            return leadership.queryConsumers(account, query, reply -> onReply.accept(withCluster(reply.toBuilder())));
+            return queryConsumers(account, query, reply -> onReply.accept(withCluster(reply.toBuilder())));
         } else if (!query.getStepDown().getConsumer().isEmpty()) {
             return requireConsumer(account, query, onReply, readLater);
         } else if (stream.getRetention() != StreamConfig.Retention.LIMITS) {
-            return leadership.afterAcksCommitted(readLater); // they remove messages
+            return leadership.execute(readLater); /* CONSUMERS afterAcksCommitted */ // they remove messages
         } else {
             readLater.run();
         }
         return true;
     }
 
+    private boolean queryConsumers(String account, Query query, Consumer<QueryReply> onReply) { // CONSUMERS
+        onReply.accept(failure(JetStreamError.CONSUMER_NOT_FOUND.with(account + query.getStream())));
+        return true;
+    }
+
     private boolean requireConsumer(String account, Query stepDown, Consumer<QueryReply> onFailure, Runnable onFound) {
-        Query info = stepDown.toBuilder().setConsumerInfo(ConsumerQuery.newBuilder().setName(stepDown.getStepDown().getConsumer())).build();
-        return leadership.queryConsumers(account, info, reply -> {
+        Query info = stepDown.toBuilder()
+                .setConsumerInfo(ConsumerQuery.newBuilder()
+                        .setName(stepDown.getStepDown().getConsumer()))
+                .build();
+        return queryConsumers(account, info, reply -> {
             if (reply.hasError()) {
                 onFailure.accept(reply);
             } else {
@@ -83,6 +98,17 @@ final class LeaderQueries implements LeaderWork {
 
     @Override
     public QueryReply read(String account, Query query) {
+        try {
+            return answer(account, query);
+        } catch (RuntimeException e) {
+            if (!CorruptDataException.reasonIn(e).isEmpty()) {
+                onFault.accept("a JetStream query has failed", e);
+            }
+            throw e;
+        }
+    }
+
+    private QueryReply answer(String account, Query query) {
         return switch (query.getQueryCase()) {
             case ACCOUNT_INFO -> accountInfo(account);
             case STREAM_INFO -> streamInfo(account, query.getStream(), query.getStreamInfo());
@@ -102,14 +128,16 @@ final class LeaderQueries implements LeaderWork {
     }
 
     private QueryReply streamInfo(String account, String name, StreamQuery query) {
-        var details = machine.streams().details(account, name, query.getDeletedDetails(), query.getSubjectsFilter(), query.getOffset());
+        StreamReader.Details details = machine.streams()
+                .details(account, name, query.getDeletedDetails(), query.getSubjectsFilter(), query.getOffset());
         return details == null
                 ? failure(JetStreamError.STREAM_NOT_FOUND.toProto())
                 : withCluster(QueryReply.newBuilder().addStreams(details.info()).setTotal(details.total()));
     }
 
     private QueryReply streams(String account, ListQuery query) {
-        Listing<StreamInfo> page = machine.streams().list(account, query.getSubject(), query.getOffset(), query.getLimit());
+        Listing<StreamInfo> page =
+                machine.streams().list(account, query.getSubject(), query.getOffset(), query.getLimit());
         QueryReply.Builder reply = QueryReply.newBuilder().setTotal(page.total());
         if (query.getNamesOnly()) {
             page.items().forEach(info -> reply.addNames(info.getConfig().getName()));
@@ -129,15 +157,21 @@ final class LeaderQueries implements LeaderWork {
         if (stream == null) {
             return failure(JetStreamError.STREAM_NOT_FOUND.toProto());
         }
+        long from =
+                query.hasStartTimeNanos() ? reader.firstSince(stream.id(), query.getStartTimeNanos()) : query.getSeq();
         StoredMessage found;
         if (!query.getLastBySubject().isEmpty()) {
             found = reader.last(stream.id(), SubjectFilter.of(query.getLastBySubject()));
         } else if (!query.getNextBySubject().isEmpty()) {
-            found = reader.next(stream.id(), SubjectFilter.of(query.getNextBySubject()), query.getSeq());
+            found = reader.next(stream.id(), SubjectFilter.of(query.getNextBySubject()), from);
+        } else if (query.hasStartTimeNanos()) {
+            found = reader.next(stream.id(), SubjectFilter.ALL, from);
         } else {
             found = reader.message(stream.id(), query.getSeq());
         }
-        return found == null ? failure(JetStreamError.NO_MESSAGE_FOUND.toProto()) : QueryReply.newBuilder().setMessage(found).build();
+        return found == null
+                ? failure(JetStreamError.NO_MESSAGE_FOUND.toProto())
+                : QueryReply.newBuilder().setMessage(found).build();
     }
 
     private QueryReply stepDown(String preferred) {

@@ -1,22 +1,23 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.gateway.link.NodeFacts;
 import io.stanchion.node.cluster.leader.TransfereeSelector.Candidate;
-import io.stanchion.proto.jetstream.ClusterInfo;
-import java.util.stream.Collectors;
+import io.stanchion.node.raft.RaftNode;
 import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.ReplicaInfo;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
-import io.stanchion.proto.JetStreamError;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.stanchion.gateway.link.NodeFacts;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.stanchion.node.raft.RaftNode;
-import io.stanchion.proto.jetstream.ReplicaInfo;
-import java.util.concurrent.TimeUnit;
+
 /** The Raft group in the terms of the JetStream API, where nodes have their server names. Thread-safe. */
 final class RaftGroupInfo {
     private static final Logger log = LoggerFactory.getLogger(RaftGroupInfo.class);
@@ -54,7 +55,8 @@ final class RaftGroupInfo {
     }
 
     private ReplicaInfo describe(String nodeId, @Nullable Candidate follower) {
-        ReplicaInfo.Builder replica = ReplicaInfo.newBuilder().setName(serverName(nodeId)).setPeer(nodeId);
+        ReplicaInfo.Builder replica =
+                ReplicaInfo.newBuilder().setName(serverName(nodeId)).setPeer(nodeId);
         if (follower == null) {
             boolean isConnected = nodeId.equals(raft.nodeId()) || parts.links().isConnected(nodeId);
             return replica.setCurrent(isConnected).setOffline(!isConnected).build();
@@ -71,7 +73,8 @@ final class RaftGroupInfo {
     /** Empty unless this node leads. */
     private Map<String, Candidate> followers() {
         try {
-            return parts.group().followers().stream().collect(Collectors.toMap(Candidate::nodeId, each -> each, (first, second) -> first));
+            return parts.group().followers().stream()
+                    .collect(Collectors.toMap(Candidate::nodeId, each -> each, (first, second) -> first));
         } catch (IOException e) {
             return Map.of();
         }
@@ -81,7 +84,9 @@ final class RaftGroupInfo {
     private String serverName(String nodeId) {
         return nodeId.equals(raft.nodeId())
                 ? parts.gateway().serverName()
-                : parts.links().facts().ofPeer(nodeId, NodeFacts.Topic.SERVER_NAME).stream().findFirst().orElse(nodeId);
+                : parts.links().facts().ofPeer(nodeId, NodeFacts.Topic.SERVER_NAME).stream()
+                        .findFirst()
+                        .orElse(nodeId);
     }
 
     /**
@@ -90,13 +95,17 @@ final class RaftGroupInfo {
      * @param preferred a server name; empty for any
      * @return null on success
      */
-    @Nullable ApiError stepDown(String preferred) {
+    @Nullable
+    ApiError stepDown(String preferred) {
         if (nodeCount() == 1) {
             return JetStreamError.CLUSTER_REQUIRED.toProto();
         }
         Optional<String> transferee = preferred.isEmpty()
                 ? Optional.of("")
-                : raft.members().stream().map(GroupMember::nodeId).filter(id -> serverName(id).equals(preferred)).findFirst();
+                : raft.members().stream()
+                        .map(GroupMember::nodeId)
+                        .filter(id -> serverName(id).equals(preferred))
+                        .findFirst();
         if (transferee.isEmpty()) {
             return JetStreamError.UNKNOWN_PREFERRED_SERVER.with(GoQuote.quote(preferred));
         }

@@ -1,21 +1,24 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.gateway.core.account.Account;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.HashMap;
-import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.jetstream.JetStreamService;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.raftsm.store.stream.StreamEntry;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.Set;
-import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.gateway.core.Subject;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The streams that this node's replica has applied, and the service of each account that listens on their subjects. Thread-safe. Its lock
  * is taken after that of {@link Accounts}, and before those of the routers.
@@ -43,7 +46,8 @@ final class StreamCatalog implements AutoCloseable {
     }
 
     /** Null if there is no such stream. Takes no lock. */
-    @Nullable StreamConfig find(String account, String name) {
+    @Nullable
+    StreamConfig find(String account, String name) {
         return streamsByAccount.getOrDefault(account, Map.of()).get(name);
     }
 
@@ -55,7 +59,8 @@ final class StreamCatalog implements AutoCloseable {
     /** @param config null if the stream was deleted */
     synchronized void onStream(String account, String name, @Nullable StreamConfig config) {
         JetStreamService service = services.get(account);
-        Map<String, StreamConfig> streams = streamsByAccount.computeIfAbsent(account, added -> new ConcurrentHashMap<>());
+        Map<String, StreamConfig> streams =
+                streamsByAccount.computeIfAbsent(account, added -> new ConcurrentHashMap<>());
         if (config == null) {
             streams.remove(name);
         } else {
@@ -70,12 +75,15 @@ final class StreamCatalog implements AutoCloseable {
 
     /** The replica has opened a database with these streams. Those that have not changed are served without a gap. */
     synchronized void replaceAll(List<StreamEntry> entries) {
-        Set<List<String>> present = entries.stream().map(entry -> List.of(entry.account(), entry.config().getName())).collect(Collectors.toSet());
+        Set<List<String>> present = entries.stream()
+                .map(entry -> List.of(entry.account(), entry.config().getName()))
+                .collect(Collectors.toSet());
         streamsByAccount.forEach((account, streams) -> streams.keySet().stream()
                 .filter(name -> !present.contains(List.of(account, name)))
                 .forEach(name -> onStream(account, name, null)));
         entries.stream()
-                .filter(entry -> !entry.config().equals(find(entry.account(), entry.config().getName())))
+                .filter(entry -> !entry.config()
+                        .equals(find(entry.account(), entry.config().getName())))
                 .forEach(entry -> onStream(entry.account(), entry.config().getName(), entry.config()));
     }
 
@@ -85,10 +93,10 @@ final class StreamCatalog implements AutoCloseable {
     }
 
     synchronized boolean isServing() {
-return isServing;
-}
+        return isServing;
+    }
 
-/** Starts or stops all services. */
+    /** Starts or stops all services. */
     synchronized void serve(boolean isWanted) {
         if (isServing != (isWanted && !isClosed)) {
             isServing = !isServing;
@@ -133,7 +141,9 @@ return isServing;
 
     /** The other account answers then. */
     private static boolean importsApi(Account account) {
-        return account.imports().stream().anyMatch(each -> each.kind() == Import.Kind.SERVICE && each.mapping().target().covers(ACCOUNT_INFO));
+        return account.imports().stream()
+                .anyMatch(each -> each.kind() == Import.Kind.SERVICE
+                        && each.mapping().target().covers(ACCOUNT_INFO));
     }
 
     @Override
