@@ -349,6 +349,8 @@ final class Scenario {
                                 : ", left "
                                         + String.join(" ", reply.getRemoval().getClientIdsList()));
             case RESTORE -> text(reply.getRestore());
+            case STREAM -> reply.getStream().toString();
+            case CONSUMER -> reply.getConsumer().toString();
             case MOVE -> text(reply.getMove());
             case CREATE -> reply.getCreate().getExisted() ? "was there" : "created";
             case LIMIT -> text(reply.getLimit());
