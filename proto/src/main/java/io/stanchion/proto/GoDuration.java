@@ -82,6 +82,11 @@ public final class GoDuration {
                 .orElse(null);
     }
 
+    /** See {@link #print(Duration)}. */
+    public static String print(long nanos) {
+        return print(Duration.ofNanos(nanos));
+    }
+
     /** As Go prints it: {@code 1m30s}, {@code 250ms}, {@code 0s}. */
     public static String print(Duration duration) {
         long nanos = duration.toNanos();

@@ -353,7 +353,7 @@ final class Scenario {
             case CREATE -> reply.getCreate().getExisted() ? "was there" : "created";
             case LIMIT -> text(reply.getLimit());
             case DEAD_LETTERS -> text(reply.getDeadLetters().getLetters(0));
-            case CLOSE_SUBSCRIPTION, CLOSE_SESSION, DETAIL_NOT_SET -> "ok";
+            case CLOSE_SUBSCRIPTION, CLOSE_SESSION, STREAM, CONSUMER, DETAIL_NOT_SET -> "ok";
         };
     }
 

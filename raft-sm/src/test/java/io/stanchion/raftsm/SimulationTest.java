@@ -6,16 +6,22 @@ import org.junit.jupiter.api.Test;
 /** Random histories of the machine, one for each of the {@link Seeds}. */
 final class SimulationTest {
     private static final int SEEDS = 1000;
+    private static final int JETSTREAM_SEEDS = 150;
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
 
     @Test
     void shouldKeepItsPromisesWhateverHappens() {
-        Seeds.of(SEEDS, IMPORT_SKIPS_SEQUENCES).forEach(SimulationTest::run);
+        Seeds.of(SEEDS, IMPORT_SKIPS_SEQUENCES).forEach(seed -> run(seed, () -> new Simulation(seed).run()));
     }
 
-    private static void run(long seed) {
+    @Test
+    void shouldKeepThePromisesOfJetStreamConsumersWhateverHappens() {
+        Seeds.of(JETSTREAM_SEEDS).forEach(seed -> run(seed, () -> new JetStreamSimulation(seed).run()));
+    }
+
+    private static void run(long seed, Runnable simulation) {
         try {
-            new Simulation(seed).run();
+            simulation.run();
         } catch (AssertionError | RuntimeException e) {
             throw Seeds.failure(SimulationTest.class, seed, e);
         }

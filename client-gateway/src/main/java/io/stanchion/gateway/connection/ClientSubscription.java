@@ -237,8 +237,9 @@ final class ClientSubscription implements Subscriber {
 
     /** On the event loop. */
     void write(MessagePage page) {
-        if (max != NO_MAX) {
-            page.forEach(this::write);
+        // A restricted user may need a permit for each ack subject.
+        if (max != NO_MAX || (page.isOfJetStream() && login().isRestricted())) {
+            page.forEach(message -> write(JetStreamDelivery.forClient(message)));
         } else if (!closed) {
             written += page.count();
             reserveFor(page.recipient());

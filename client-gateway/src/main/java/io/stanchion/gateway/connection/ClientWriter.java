@@ -4,6 +4,8 @@ import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.connection.status.ProtocolTrace;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
+import io.stanchion.gateway.core.forwarding.JetStreamPage;
 import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.wire.MessageLine;
 import io.stanchion.gateway.wire.NatsWriter;
@@ -85,13 +87,17 @@ final class ClientWriter {
 
     void write(MessagePage page, ClientSubscription subscription) {
         if (ProtocolTrace.isOn()) {
-            page.forEach(message -> write(message, subscription));
+            page.forEach(message -> write(JetStreamDelivery.forClient(message), subscription));
             return;
         }
         loopContext.traffic().outMessages.add(page.count());
-        loopContext.traffic().outBytes.add(page.length());
-        stats.onSent(page.count(), page.length());
-        outbound.append(MessageLine.encode(page, subscription.sidBytes()));
+        int bytes = page.isOfJetStream() ? JetStreamPage.contentBytes(page, options.headers()) : page.length();
+        loopContext.traffic().outBytes.add(bytes);
+        stats.onSent(page.count(), bytes);
+        outbound.append(
+                page.isOfJetStream()
+                        ? MessageLine.encodeJetStream(page, subscription.sidBytes(), options.headers())
+                        : MessageLine.encode(page, subscription.sidBytes()));
     }
 
     /** Writes a status message of the server, which has headers and does not count as a delivery. */

@@ -1,13 +1,14 @@
 package io.stanchion.gateway.core;
 
 import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.forwarding.JetStreamPage;
 import io.stanchion.proto.Recipient;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several messages that a leader delivers to one streaming subscriber, concatenated in one array. They have neither reply subjects nor
- * headers. A page is routed, sent to another node and written to the client as a whole, so a small message costs little more than its
+ * Several messages that a leader delivers to one subscriber, concatenated in one array. Those of NATS Streaming have neither reply subjects nor
+ * headers; for those of JetStream see {@link JetStreamPage}. A page is routed, sent to another node and written to the client as a whole, so a small message costs little more than its
  * bytes. Immutable.
  */
 public final class MessagePage {
@@ -49,6 +50,10 @@ public final class MessagePage {
         return recipient;
     }
 
+    public boolean isOfJetStream() {
+        return recipient != null && !recipient.isOfStreaming();
+    }
+
     public int count() {
         return ends.length;
     }
@@ -75,6 +80,9 @@ public final class MessagePage {
 
     /** The message at an index from 0 to {@code count() - 1}. It shares the array of this page, and needs no release. */
     public Message message(int index) {
+        if (isOfJetStream()) {
+            return JetStreamPage.message(this, index);
+        }
         int start = start(index);
         return new Message(
                 subject, null, 0, Unpooled.wrappedBuffer(bytes, start, ends[index] - start), term, null, recipient);

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.JetStreamPage;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -131,6 +132,58 @@ public final class MessageLine {
             at = writeEnd(all, at + bytes);
         }
         return all;
+    }
+
+    /** The same for a page of JetStream, whose messages are shown under their stored subjects. */
+    public static byte[] encodeJetStream(MessagePage page, byte[] sid, boolean withHeaders) {
+        byte[] bytes = page.array();
+        int length = 0;
+        for (int i = 0; i < page.count(); i++) {
+            int start = page.start(i);
+            int headers = JetStreamPage.headerBytes(bytes, start);
+            int skipped = withHeaders ? 0 : headers;
+            int content = page.end(i) - JetStreamPage.contentStart(bytes, start) - skipped;
+            int line = VERB.length + sid.length + digits(content) + (headers > skipped ? digits(headers) + 4 : 2);
+            length += page.end(i) - start - JetStreamPage.LENGTHS_BYTES - skipped + line + 2 * CRLF_BYTES;
+        }
+        byte[] all = new byte[length];
+        int at = 0;
+        for (int i = 0; i < page.count(); i++) {
+            at = writeJetStream(page, i, sid, withHeaders, all, at);
+        }
+        return all;
+    }
+
+    private static int writeJetStream(
+            MessagePage page, int index, byte[] sid, boolean withHeaders, byte[] all, int from) {
+        byte[] bytes = page.array();
+        int start = page.start(index);
+        int subject = start + JetStreamPage.LENGTHS_BYTES;
+        int reply = subject + JetStreamPage.subjectBytes(bytes, start);
+        int content = reply + JetStreamPage.replyBytes(bytes, start);
+        int headers = JetStreamPage.headerBytes(bytes, start);
+        boolean hasHeaders = withHeaders && headers > 0;
+        int at = writeWord(VERB, hasHeaders ? 0 : 1, VERB.length - 1, all, from);
+        at = writeWord(bytes, subject, reply, all, at);
+        at = writeWord(sid, 0, sid.length, all, at);
+        at = writeWord(bytes, reply, content, all, at);
+        if (hasHeaders) {
+            at = writeNumber(all, at, headers);
+            all[at++] = ' ';
+        } else {
+            content += headers;
+        }
+        int contentBytes = page.end(index) - content;
+        at = writeEnd(all, writeNumber(all, at, contentBytes));
+        System.arraycopy(bytes, content, all, at, contentBytes);
+        return writeEnd(all, at + contentBytes);
+    }
+
+    /** Copies the bytes from {@code start} to {@code end}, and adds a space. */
+    private static int writeWord(byte[] source, int start, int end, byte[] target, int from) {
+        System.arraycopy(source, start, target, from, end - start);
+        target[from + end - start] = ' ';
+        return from + end - start + 1;
     }
 
     private static int writeReply(byte[] target, @Nullable Subject reply) {

@@ -6,13 +6,19 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.forwarding.JetStreamPage;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A client sees no difference between a page and its messages one by one. */
 class PageDeliveryTest {
+    private static final String ACK = "$JS.ACK.S.C.1.2.3.4.5";
+    private static final String HEADERS = "NATS/1.0\r\nA: b\r\n\r\n";
+
     private final Accounts accounts = new Accounts();
     private final EmbeddedClient client = new EmbeddedClient(accounts, Authenticator.OPEN);
 
@@ -41,6 +47,55 @@ class PageDeliveryTest {
 
         assertThat(client.read()).isEqualTo("MSG inbox 1 1\r\na\r\nMSG inbox 1 1\r\nb\r\nMSG inbox 1 1\r\nc\r\n");
         assertThat(accounts.global().router().hasInterest(Subject.of("inbox"))).isFalse();
+    }
+
+    @Test
+    void shouldShowTheMessagesOfJetStreamUnderTheirStoredSubjects() {
+        client.write("CONNECT {\"verbose\":false,\"headers\":true}\r\nSUB inbox 7\r\n");
+        client.read();
+        publishOfJetStream();
+
+        assertThat(client.read()).isEqualTo(withHeaders(7));
+    }
+
+    @Test
+    void shouldWriteTheSameForJetStreamWhenAPageIsSplit() {
+        client.write("CONNECT {\"verbose\":false,\"headers\":true}\r\nSUB inbox workers 8\r\n");
+        client.read();
+        publishOfJetStream();
+
+        assertThat(client.read()).isEqualTo(withHeaders(8));
+    }
+
+    @Test
+    void shouldLeaveOutTheHeadersOfJetStreamForAClientWithoutThem() {
+        client.write("CONNECT {\"verbose\":false}\r\nSUB inbox 7\r\n");
+        client.read();
+        publishOfJetStream();
+
+        assertThat(client.read()).isEqualTo("MSG s.a 7 " + ACK + " 3\r\none\r\nMSG s@b 7 " + ACK + " 0\r\n\r\n");
+    }
+
+    private static String withHeaders(int sid) {
+        return "MSG s.a " + sid + " " + ACK + " 3\r\none\r\nHMSG s@b " + sid + " " + ACK + " 18 18\r\n" + HEADERS
+                + "\r\n";
+    }
+
+    private void publishOfJetStream() {
+        byte[] bytes = new byte[256];
+        int first = write(bytes, 0, "s.a", "", "one");
+        int[] ends = {first, write(bytes, first, "s@b", HEADERS, "")};
+        accounts.global()
+                .router()
+                .publish(new MessagePage(
+                        Subject.of("inbox"), bytes, ends, Term.of(1), Recipient.ofJetStream(Login.ANONYMOUS, false)));
+    }
+
+    private static int write(byte[] page, int start, String subject, String headers, String data) {
+        int at = JetStreamPage.writeLengths(page, start, subject.length(), ACK.length(), headers.length());
+        byte[] rest = (subject + ACK + headers + data).getBytes(StandardCharsets.UTF_8);
+        System.arraycopy(rest, 0, page, at, rest.length);
+        return at + rest.length;
     }
 
     private void publish(String... texts) {

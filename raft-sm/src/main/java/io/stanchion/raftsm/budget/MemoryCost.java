@@ -31,6 +31,11 @@ public final class MemoryCost {
     /** Includes the prepaid ranges of a {@link PendingCharge}. */
     private static final int SUBSCRIPTION_BYTES = 2_000;
 
+    /** Most of it is for what the leader knows about the next messages, and for the messages that have reached {@code max_deliver}. */
+    private static final int JETSTREAM_MEMBER_BYTES = 16_000;
+
+    private static final int CONSUMER_PART_BYTES = 300;
+
     private static final int FORMER_INBOX_BYTES = 160;
 
     /** Its row with three indexes, and the store's entry for its chunks. */
@@ -99,6 +104,15 @@ public final class MemoryCost {
     public static long ofSubscription(String clientId, String inbox, String ackInbox, String user) {
         long names = ofText(clientId) + ofText(inbox) + ofText(ackInbox) + ofText(user);
         return SUBSCRIPTION_BYTES + Math.max(names, ASCII_CHAR_BYTES * SUBSCRIPTION_CHARS_PREPAID);
+    }
+
+    /** @param parts how many filters, metadata entries and backoff steps the configuration has */
+    public static long ofJetStreamMember(String name, String user, int configBytes, int parts) {
+        return JETSTREAM_MEMBER_BYTES
+                + 2 * ofText(name)
+                + ofText(user)
+                + (long) OTHER_CHAR_BYTES * configBytes
+                + (long) CONSUMER_PART_BYTES * parts;
     }
 
     /** Of a stored message whose data is in chunks. */

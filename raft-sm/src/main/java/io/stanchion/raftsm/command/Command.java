@@ -43,7 +43,9 @@ public sealed interface Command
                 AwaitImport,
                 EndImport,
                 ImportMessages,
-                ImportDurable {
+                ImportDurable,
+                PutConsumer,
+                DeleteConsumer {
 
     /**
      * Applies the command. Deterministic: the result depends only on the arguments and the command. A refusal is a

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.command;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.MemberProgress;
 import io.stanchion.proto.command.ReportProgressProto;
+import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
@@ -10,7 +11,9 @@ import io.stanchion.raftsm.delivery.pending.RangeCodec;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.pending.UnreportedChanges;
 import io.stanchion.raftsm.model.Consumer;
+import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +47,10 @@ public record ReportProgress(long term, List<ConsumerProgress> consumers) implem
             }
             ranges.addAll(RangeCodec.decode(member.getPendingList()));
         }
-        String invalid = SequenceRanges.checkPairs(consumer.getUndeliveredList());
+        JetStreamProgress jetStream = consumer.getJetStream();
+        String invalid = SequenceRanges.checkPairs(consumer.getUndeliveredList())
+                + SequenceRanges.checkPairs(jetStream.getExhaustedList())
+                + SequenceRanges.checkPairs(jetStream.getAcknowledgedList());
         if (!invalid.isEmpty()) {
             return invalid;
         }
@@ -86,14 +92,21 @@ public record ReportProgress(long term, List<ConsumerProgress> consumers) implem
 
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
-        if (context.term() == term) {
-            for (ConsumerProgress report : consumers) {
-                Consumer consumer = state.consumer(report.getConsumer());
-                if (consumer != null) {
-                    consumer.update(report);
-                }
+        if (context.term() != term) {
+            return Outcome.NOTHING;
+        }
+        EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
+        for (ConsumerProgress report : consumers) {
+            Consumer consumer = state.consumer(report.getConsumer());
+            if (consumer == null) {
+                continue;
+            }
+            consumer.update(report);
+            JetStreamMember member = consumer.jetStreamMember();
+            if (member != null && report.hasJetStream()) {
+                member.update(report.getJetStream(), out);
             }
         }
-        return Outcome.NOTHING;
+        return Outcome.of(out);
     }
 }

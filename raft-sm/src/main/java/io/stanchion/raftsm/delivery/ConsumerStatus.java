@@ -32,8 +32,10 @@ public record ConsumerStatus(
             if (members >= MEMBERS_PER_STEP) {
                 break;
             }
-            found.add(of(consumer));
-            members += consumer.members().size();
+            if (consumer.demand == null || consumer.members().size() > 1) {
+                found.add(of(consumer));
+                members += consumer.members().size();
+            }
         }
         return found;
     }

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.delivery;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.Delivery.Prefetch;
+import io.stanchion.raftsm.delivery.pending.DeliveryReservation;
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.RangeLimits;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
@@ -38,6 +39,9 @@ final class Dispatcher {
 
     /** Null for a plain subscription. */
     final @Nullable GroupPrefetch group;
+
+    /** Of its {@link OnDemandMember}; null if it has none. */
+    OnDemandMember.@Nullable Demand demand;
 
     /** If several members are equally suited, the first gets the next message and moves to the end. */
     private final List<Member> members = new ArrayList<>(1);
@@ -100,8 +104,8 @@ final class Dispatcher {
         while (next <= lastDeliverable() && rangeLimits.available() > 0) {
             MemberSelection selection = MemberSelection.among(members);
             Member member = selection.best != null ? selection.best : selection.bestOfFailed;
-            if (member == null) {
-                break; // no started member has credit
+            if (member == null || member.demand != null) {
+                break; // no started member has credit, or the best one takes its messages itself
             }
             if (run == 0) {
                 run = rangeLimits.runLength(Math.min(selection.totalCredit, lastDeliverable() - next + 1));
@@ -116,6 +120,9 @@ final class Dispatcher {
         if (group != null && !isBlockedOnReservation()) {
             group.recallIfAnyIdle();
         }
+        if (demand != null) {
+            demand.onChanged();
+        }
         return hasChanged || lastSent > before;
     }
 
@@ -124,9 +131,9 @@ final class Dispatcher {
         return nextStored(lastSent);
     }
 
-    /** The last message that is both stored and reserved. */
+    /** The last message that is both stored and reserved. A member on demand that is alone reserves consumer sequences instead. */
     long lastDeliverable() {
-        return Math.min(channel.last, reservation.last());
+        return demand != null && members.size() == 1 ? channel.last : Math.min(channel.last, reservation.last());
     }
 
     /** Moves the consumer's position to this sequence. */
@@ -146,7 +153,7 @@ final class Dispatcher {
 
     /** Whether a member waits for messages beyond the reserved sequence. */
     boolean isBlockedOnReservation() {
-        return nextNew() > reservation.last()
+        return nextNew() > lastDeliverable()
                 && nextNew() <= channel.last
                 && rangeLimits.available() > 0
                 && MemberSelection.among(members).membersWithCredit > 0;
@@ -158,6 +165,10 @@ final class Dispatcher {
     }
 
     void deliver(Member member, PendingMessages.Range range) {
+        if (member.demand != null) {
+            member.demand.takeOver(range);
+            return;
+        }
         if (group != null) {
             group.recall(member); // a buffer counts only its own deliveries against the window
         }
@@ -186,7 +197,7 @@ final class Dispatcher {
     }
 
     /** Moves the member at the head to the end, for round robin. */
-    private void rotate(Member chosen) {
+    void rotate(Member chosen) {
         if (members.size() > 1 && members.get(0) == chosen) {
             members.add(members.remove(0));
         }
@@ -221,7 +232,7 @@ final class Dispatcher {
      * also delivered all earlier messages. They count as pending at this member, and as never sent to it. In a
      * queue group they may have been in any prefetch buffer, so they wait for members with credit.
      */
-    private boolean inferDelivered(Member acknowledging, long acknowledged) {
+    boolean inferDelivered(Member acknowledging, long acknowledged) {
         long last = Math.min(acknowledged, maybeDeliveredUntil());
         long first = nextNew();
         if (first > last || !rangeLimits.maySplit()) {
@@ -309,7 +320,7 @@ final class Dispatcher {
      * Redelivers messages of this or another member, regardless of the member's window. Messages that have reached the
      * delivery limit stay pending until the log has them as dead letters.
      */
-    private void redeliverWithinLimit(Member member, PendingMessages.Range range) {
+    void redeliverWithinLimit(Member member, PendingMessages.Range range) {
         if (attempts.areExhausted(range)) {
             exhausted.add(member, range);
         } else {
@@ -320,38 +331,6 @@ final class Dispatcher {
     /** Redelivers even if the delivery limit is reached. */
     void redeliverIgnoringLimit(Member member, PendingMessages.Range range) {
         deliver(member, range.redelivered(member.deadline(logNanos.getAsLong()), term));
-    }
-
-    /** Redelivers overdue messages. Each goes to the best member, which may be its current holder. */
-    void redeliverOverdue(Member holder) {
-        if (holder.hasFailedHeartbeat() && group == null) {
-            return; // a plain subscription waits for its client's next heartbeat; a group tries any member
-        }
-        List<PendingMessages.Range> overdue = attempts.countEnded(holder, holder.index.due(logNanos.getAsLong()));
-        if (group != null && !overdue.isEmpty()) {
-            group.recall(holder);
-        }
-        long run = rangeLimits.runLengthOfPending(overdue);
-        for (PendingMessages.Range range : overdue) {
-            if (attempts.areExhausted(range)) {
-                holder.pending.remove(range.first(), range.last());
-                exhausted.add(holder, range);
-                continue;
-            }
-            long next = range.first();
-            while (next <= range.last()) {
-                MemberSelection selection = MemberSelection.among(members);
-                Member member = selection.best != null ? selection.best : selection.first;
-                if (member == null) {
-                    throw new IllegalStateException("consumer " + id + " has no started member, but " + holder.id());
-                }
-                PendingMessages.Range part = range.take(next, selection.started == 1 ? range.size() : run);
-                rotate(member);
-                holder.pending.remove(part.first(), part.last());
-                redeliverWithinLimit(member, part);
-                next = range.after(part.last());
-            }
-        }
     }
 
     /** Redelivers the messages that may have been in flight when the member's connection was lost at {@code lostNanos}. */
@@ -438,6 +417,9 @@ final class Dispatcher {
         if (group != null) {
             report.addAllUndelivered(group.undelivered().toPairs());
         }
+        if (demand != null) {
+            demand.addTo(report);
+        }
         return report.build();
     }
 
@@ -472,10 +454,21 @@ final class Dispatcher {
         if (!isOffline()) {
             reservation.extendTo(report.getReservedSequence());
         }
+        if (demand != null) {
+            demand.onReported(report);
+        }
+    }
+
+    /** Called when this report will never be in the log. */
+    void onReportLost(ConsumerProgress report) {
+        changes.addLost(report);
+        if (demand != null) {
+            demand.onReportLost(report);
+        }
     }
 
     /** Whether the next leader would flag more messages than necessary, if this consumer stays idle. */
     boolean isOverReserved() {
-        return reservation.isOverReserved();
+        return reservation.isOverReserved() || (demand != null && demand.isOverReserved());
     }
 }

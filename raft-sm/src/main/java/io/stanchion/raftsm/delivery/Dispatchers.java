@@ -50,6 +50,9 @@ public final class Dispatchers {
     private final List<EarlyAck> earlyAcks = new ArrayList<>();
     private boolean isActive;
 
+    /** The consumers that only JetStream uses. They are not in the lists for monitoring. */
+    private int withoutSubscriptions;
+
     private record EarlyAck(String ackInbox, SequenceRanges done) {}
 
     /**
@@ -114,7 +117,7 @@ public final class Dispatchers {
     private void takeOver(Dispatcher consumer, Member member, long deliveredUntilNanos) {
         if (member.isStarted() && !member.pending.isEmpty()) {
             consumer.redeliverAfterFailover(member, deliveredUntilNanos);
-            consumer.redeliverOverdue(member);
+            OverdueMessages.redeliver(member, logNanos.getAsLong());
             dirtyConsumers.add(consumer);
         }
         armTimer(consumer, member);
@@ -169,10 +172,13 @@ public final class Dispatchers {
      */
     public void onMemberLeft(long subscription, boolean withItsSession) {
         Member leaver = members.remove(subscription);
-        if (leaver == null) {
-            return;
+        if (leaver != null) {
+            ackInboxes.onMemberLeft(leaver);
+            removeMember(leaver, withItsSession);
         }
-        ackInboxes.onMemberLeft(leaver);
+    }
+
+    void removeMember(Member leaver, boolean withItsSession) {
         Dispatcher consumer = leaver.consumer;
         consumer.abandonPrefetch(leaver);
         consumer.removeMember(leaver, withItsSession);
@@ -236,7 +242,7 @@ public final class Dispatchers {
         remove(consumer);
     }
 
-    private Dispatcher consumer(ConsumerState state) {
+    Dispatcher consumer(ConsumerState state) {
         ChannelRange channel = channels.computeIfAbsent(state.channelId(), id -> new ChannelRange(id, state.channel()));
         channel.advance(state.firstStored(), state.lastStored());
         return consumers.computeIfAbsent(state.id(), id -> {
@@ -251,6 +257,9 @@ public final class Dispatchers {
         consumer.rangeLimits.charge.close();
         consumers.remove(consumer.id());
         consumer.channel().consumers.remove(consumer.id());
+        if (consumer.channel().consumers.isEmpty()) {
+            channels.remove(consumer.channel().id);
+        }
         dirtyConsumers.remove(consumer);
     }
 
@@ -333,7 +342,7 @@ public final class Dispatchers {
         if (member.isStarted() && (!member.pending.isEmpty() || member.hasPrefetched())) {
             Dispatcher consumer = member.consumer;
             consumer.dropTrimmed();
-            consumer.redeliverOverdue(member);
+            OverdueMessages.redeliver(member, logNanos.getAsLong());
             dirtyConsumers.add(consumer);
             deliverNew(consumer);
         }
@@ -366,7 +375,7 @@ public final class Dispatchers {
         consumer.armTimer(member);
     }
 
-    private void deliverNew(Dispatcher consumer) {
+    void deliverNew(Dispatcher consumer) {
         boolean isMoved = consumer.deliverNew();
         if (consumer.isBlockedOnReservation()) {
             consumer.markBlockedOnReservation();
@@ -402,7 +411,11 @@ public final class Dispatchers {
 
     /** How many consumers a channel has, or all channels if {@code channelId} is 0. */
     public int count(long channelId) {
-        return consumersOf(channelId).size();
+        return consumersOf(channelId).size() - (channelId == 0 ? withoutSubscriptions : 0);
+    }
+
+    void countWithoutSubscriptions(int more) {
+        withoutSubscriptions += more;
     }
 
     private NavigableMap<Long, Dispatcher> consumersOf(long channelId) {
@@ -438,7 +451,7 @@ public final class Dispatchers {
         for (ConsumerProgress progress : report.getConsumersList()) {
             Dispatcher consumer = consumers.get(progress.getConsumer());
             if (consumer != null) {
-                consumer.changes.addLost(progress);
+                consumer.onReportLost(progress);
                 dirtyConsumers.add(consumer);
             }
         }

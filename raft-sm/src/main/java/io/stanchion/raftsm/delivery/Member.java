@@ -32,6 +32,9 @@ final class Member {
     @Nullable
     MemberPrefetch prefetch;
 
+    /** Only for an {@link OnDemandMember}. */
+    OnDemandMember.@Nullable Demand demand;
+
     Member(Dispatcher consumer, MemberState state) {
         this.consumer = consumer;
         this.state = state;
@@ -59,6 +62,9 @@ final class Member {
 
     /** How many messages the leader may assign to it. Its node may be filling the free slots with prefetched messages. */
     long credit() {
+        if (demand != null) {
+            return demand.credit();
+        }
         return hasPrefetched() ? 0 : freeSlots();
     }
 

@@ -5,7 +5,9 @@ import io.stanchion.proto.Login;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.List;
 
 /**
@@ -47,6 +49,20 @@ public sealed interface Effect {
 
     /** A channel with online subscribers has new messages, or has lost its oldest. */
     record MessagesChanged(long channelId, long firstStored, long lastStored) implements Effect {}
+
+    /**
+     * The JetStream member of a consumer is new to this leader, or has another configuration.
+     *
+     * @param isCreated whether this entry has created it
+     */
+    record JetStreamMemberChanged(ConsumerState consumer, JetStreamMemberState member, boolean isCreated)
+            implements Effect {}
+
+    /** A JetStream consumer was deleted, alone or with its stream. */
+    record JetStreamMemberLeft(long member) implements Effect {}
+
+    /** A stream with JetStream consumers has stored or removed messages. */
+    record StreamMessagesChanged(StreamChange change) implements Effect {}
 
     /** Send heartbeats to this session from now on. */
     record SessionOpened(String clientId, long session, ByteString connId, String heartbeatInbox, Login owner)

@@ -19,6 +19,7 @@ import io.stanchion.raftsm.delivery.pending.UnreportedChanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.FormerInbox;
+import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.RowKeys;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A position in a channel, and the members that share the messages after it: a plain subscription has one member, a
- * queue group any number.
+ * queue group any number. All clients of a JetStream consumer are one {@link JetStreamMember}.
  *
  * <p>The leader decides in its memory which member gets which message
  * ({@link io.stanchion.raftsm.delivery.Dispatchers}). What is pending here comes from its reports, so it may be some
@@ -71,6 +72,9 @@ public final class Consumer extends StoredRow {
     private final Deque<FormerInbox> formerInboxes = new ArrayDeque<>();
 
     private DeadLetterStatsRecord deadLetters = DeadLetterStatsRecord.getDefaultInstance();
+
+    /** The member for JetStream clients, which is not among the subscriptions; null if there is none. */
+    private @Nullable JetStreamMember jetStream;
 
     Consumer(
             ChangeLog changeLog,
@@ -141,7 +145,7 @@ public final class Consumer extends StoredRow {
     }
 
     /** The state that the leader needs for delivery. */
-    ConsumerState state() {
+    public ConsumerState state() {
         return new ConsumerState(
                 id,
                 channel.id(),
@@ -153,6 +157,11 @@ public final class Consumer extends StoredRow {
                 lastSent,
                 reservedSequence,
                 owner());
+    }
+
+    /** The last message that an earlier leader can have delivered, whatever it has reserved. */
+    public long deliverableUntil() {
+        return channel.deliverable();
     }
 
     ConsumerSnapshot snapshot() {
@@ -174,7 +183,7 @@ public final class Consumer extends StoredRow {
         return charge.owner();
     }
 
-    void transfer(Owner owner) {
+    public void transfer(Owner owner) {
         charge.transfer(owner);
         pendingCharge.transfer(owner);
         changed();
@@ -209,6 +218,19 @@ public final class Consumer extends StoredRow {
     /** The offline record of a durable consumer's last member; null while a member is online. */
     public @Nullable Subscription offlineMember() {
         return members.size() == 1 && !members.get(0).isOnline() ? members.get(0) : null;
+    }
+
+    public @Nullable JetStreamMember jetStreamMember() {
+        return jetStream;
+    }
+
+    public void setJetStreamMember(JetStreamMember member) {
+        jetStream = member;
+    }
+
+    /** Whether NATS Streaming knows this consumer. */
+    public boolean hasSubscriptions() {
+        return !members.isEmpty();
     }
 
     void join(Subscription member) {
@@ -262,12 +284,15 @@ public final class Consumer extends StoredRow {
     public void update(ConsumerProgress report) {
         advance(report.getLastSent());
         // The leader may not have known yet that the last member has left.
-        reservedSequence = offlineMember() == null
+        reservedSequence = offlineMember() == null || jetStream != null
                 ? report.getReservedSequence()
                 : Math.max(lastSent, Math.min(reservedSequence, report.getReservedSequence()));
         // Later messages are in the log because of an ack that came before this report. A later report covers them.
         SequenceRanges covered = UnreportedChanges.coveredBy(report);
         members.forEach(member -> member.pending().removeAll(covered));
+        if (jetStream != null) {
+            jetStream.pending().removeAll(covered);
+        }
         if (isQueueGroup()) {
             undelivered.remove(0, report.getLastSent());
             addUndelivered(SequenceRanges.fromPairs(report.getUndeliveredList()));
@@ -277,7 +302,9 @@ public final class Consumer extends StoredRow {
             Subscription holder = member(reported.getSubscription());
             if (holder != null) {
                 holder.applyReportedPending(pending);
-            } else {
+            } else if (jetStream != null && jetStream.id() == reported.getSubscription()) {
+                pending.forEach(jetStream.pending()::restore);
+            } else if (hasSubscriptions()) {
                 members.get(0).addReassigned(pending);
             }
         }
@@ -305,12 +332,16 @@ public final class Consumer extends StoredRow {
             changed();
         }
         members.forEach(member -> member.pending().settle(done, maySplit));
+        if (jetStream != null) {
+            jetStream.pending().settle(done, maySplit);
+        }
     }
 
     /** Whether the log has no ack of this message. */
     public boolean isUnsettled(long sequence) {
         return sequence > lastSent
                 || undelivered.hasAny(sequence, sequence)
+                || (jetStream != null && jetStream.pending().hasAny(sequence, sequence))
                 || members.stream().anyMatch(member -> member.pending().rangeContaining(sequence) != null);
     }
 

@@ -14,7 +14,7 @@ import java.util.Comparator;
  * @param queueGroup empty for a plain subscription
  */
 public record ConsumerName(String clientId, String durableName, String queueGroup) implements Comparable<ConsumerName> {
-    static final ConsumerName NONE = new ConsumerName("", "", "");
+    public static final ConsumerName NONE = new ConsumerName("", "", "");
 
     private static final Comparator<ConsumerName> ORDER = Comparator.comparing(ConsumerName::clientId)
             .thenComparing(ConsumerName::durableName)

@@ -30,7 +30,7 @@ public final class EffectCollector {
     }
 
     /** Whether the leader of this term has taken over. */
-    boolean isDelivering() {
+    public boolean isDelivering() {
         return delivering;
     }
 

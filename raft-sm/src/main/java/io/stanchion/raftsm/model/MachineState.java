@@ -13,7 +13,6 @@ import io.stanchion.raftsm.effect.Effect.ChannelCreated;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
-import io.stanchion.raftsm.effect.Effect.TermBegun;
 import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
@@ -261,9 +260,7 @@ public final class MachineState {
             return out;
         }
         sessions.all().forEach(session -> out.add(session.opened()));
-        out.add(new TermBegun(
-                header.deliveredUntilNanos,
-                subscriptions.consumers().stream().map(Consumer::snapshot).toList()));
+        subscriptions.beginTerm(out);
         for (Channel channel : channels.all()) {
             channel.markAllDeliverable();
             inactivityTimers.arm(channel, out);

@@ -14,49 +14,54 @@ import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
- * Stores the pending messages of one subscription, and charges them. A few ranges are part of the subscription's row. Many ranges are
+ * Stores the pending messages of one member of a consumer, and charges them. A few ranges are part of the member's row. Many ranges are
  * divided into blocks of sequences with a row each, so that a change is written and digested without the unchanged ranges. They stay in
  * blocks until none is left. Owned by the apply thread.
  */
-final class PendingRows implements PendingMessages.Listener {
+public final class PendingRows implements PendingMessages.Listener {
     private static final int INLINE_RANGES_MAX = 64;
 
     /** A block has the ranges that begin within this many sequences. Part of the format of the rows. */
     private static final int BLOCK_SEQUENCES = 1_024;
 
     private final ChangeLog changeLog;
-    private final Subscription subscription;
+    private final StoredRow member;
+    private final Supplier<ByteString> memberKey;
+    private final Consumer consumer;
     private final PendingCharge charge;
     private final PendingMessages pending = new PendingMessages(this);
 
-    /** By number. Empty while the ranges are in the subscription's row. No block is empty. */
+    /** By number. Empty while the ranges are in the member's row. No block is empty. */
     private final TreeMap<Long, Block> blocks = new TreeMap<>();
 
     private boolean isRestoring;
 
-    PendingRows(ChangeLog changeLog, Subscription subscription, PendingCharge charge) {
+    public PendingRows(ChangeLog changeLog, StoredRow member, Supplier<ByteString> memberKey, Consumer consumer) {
         this.changeLog = changeLog;
-        this.subscription = subscription;
-        this.charge = charge;
+        this.member = member;
+        this.memberKey = memberKey;
+        this.consumer = consumer;
+        this.charge = consumer.pendingCharge();
     }
 
-    PendingMessages pending() {
+    public PendingMessages pending() {
         return pending;
     }
 
-    /** The numbers for the subscription's row. */
-    List<Long> inline() {
+    /** The numbers for the member's row. */
+    public List<Long> inline() {
         return blocks.isEmpty() ? RangeCodec.encode(pending.ranges()) : List.of();
     }
 
-    Collection<? extends StoredRow> blocks() {
+    public Collection<? extends StoredRow> blocks() {
         return blocks.values();
     }
 
     /** Reads the ranges of the stored rows, which need not be written again. */
-    void restore(List<Long> inline, List<PendingBlockRecord> storedBlocks) {
+    public void restore(List<Long> inline, List<PendingBlockRecord> storedBlocks) {
         isRestoring = true;
         RangeCodec.decode(inline).forEach(pending::restore);
         for (PendingBlockRecord stored : storedBlocks) {
@@ -68,8 +73,8 @@ final class PendingRows implements PendingMessages.Listener {
         isRestoring = false;
     }
 
-    /** Deletes the rows of all blocks, together with the subscription. */
-    void delete() {
+    /** Deletes the rows of all blocks, together with the member. */
+    public void delete() {
         blocks.values().forEach(StoredRow::delete);
         blocks.clear();
     }
@@ -84,7 +89,7 @@ final class PendingRows implements PendingMessages.Listener {
             blockOf(range).changed();
             return;
         }
-        subscription.changed();
+        member.changed();
         if (pending.rangeCount() > INLINE_RANGES_MAX) {
             pending.ranges().forEach(each -> blockOf(each).changed());
         }
@@ -94,7 +99,7 @@ final class PendingRows implements PendingMessages.Listener {
     public void onRemoved(Range range) {
         charge.addRanges(-1);
         if (blocks.isEmpty()) {
-            subscription.changed();
+            member.changed();
             return;
         }
         Block block = blockOf(range);
@@ -125,7 +130,7 @@ final class PendingRows implements PendingMessages.Listener {
 
         @Override
         protected StoredRow aggregate() {
-            return subscription.consumer();
+            return consumer;
         }
 
         @Override
@@ -135,7 +140,7 @@ final class PendingRows implements PendingMessages.Listener {
 
         @Override
         protected ByteString key() {
-            return subscription.key().concat(RowKeys.of(number));
+            return memberKey.get().concat(RowKeys.of(number));
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.proto.jetstream.JetStreamMemberRecord;
 import io.stanchion.proto.record.ChannelRecord;
 import io.stanchion.proto.record.ChunkedDataRecord;
 import io.stanchion.proto.record.GatewayRecord;
@@ -13,6 +14,7 @@ import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
 import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.ChunkedData;
@@ -20,9 +22,11 @@ import io.stanchion.raftsm.model.row.CorruptRowException;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoredRow;
+import io.stanchion.raftsm.model.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +39,7 @@ final class StateLoader {
     private final TreeMap<Long, SubscriptionRecord> subscriptions = new TreeMap<>();
 
     private final TreeMap<Long, QueueGroupRecord> groups = new TreeMap<>();
+    private final TreeMap<Long, JetStreamMemberRecord> jetStreamMembers = new TreeMap<>();
     private final TreeMap<Long, List<PendingBlockRecord>> pendingBlocks = new TreeMap<>();
     private final TreeMap<Long, Channel> channelOf = new TreeMap<>();
     private final TreeMap<Long, Long> channelIds = new TreeMap<>();
@@ -80,6 +85,7 @@ final class StateLoader {
                 group.restoreMember(existing(restored.get(member), "member", member));
             }
         });
+        jetStreamMembers.forEach(this::restoreJetStreamMember);
         pendingBlocks.keySet().forEach(id -> existing(restored.get(id), "subscription", id));
         StateRows.of(state).forEach(StoredRow::count); // from what was read, so that changes on the disk are noticed
         return state;
@@ -125,6 +131,8 @@ final class StateLoader {
         channelIds.put(id, RowKeys.number(key, 0));
         if (row.hasGroup()) {
             groups.put(id, row.getGroup());
+        } else if (row.hasJetStream()) {
+            jetStreamMembers.put(id, row.getJetStream());
         } else if (row.hasPendingBlock()) {
             pendingBlocks.computeIfAbsent(id, first -> new ArrayList<>()).add(row.getPendingBlock());
         } else {
@@ -189,6 +197,12 @@ final class StateLoader {
             restored.put(id, subscription);
         });
         return restored;
+    }
+
+    private void restoreJetStreamMember(long id, JetStreamMemberRecord stored) {
+        Stream stream = existing(existing(channelOf.get(id), "channel of", id).stream(), "stream of", id);
+        JetStreamMembers.of(state, stream)
+                .restore(id, stored, Objects.requireNonNullElse(pendingBlocks.remove(id), List.of()));
     }
 
     private static <T> T existing(@Nullable T found, String what, long id) {

@@ -17,6 +17,7 @@ final class StateRows {
         all.add(state.header());
         state.channels().forEach(channel -> addChannel(channel, all));
         state.streams().all().forEach(stream -> addChannel(stream.channel(), all));
+        state.subscriptions().jetStreamMembers().forEach(member -> all.addAll(member.rows()));
         all.addAll(state.sessionTable().all());
         all.addAll(state.producerStates());
         all.addAll(state.largeMessages().all());

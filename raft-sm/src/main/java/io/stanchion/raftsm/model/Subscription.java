@@ -44,7 +44,7 @@ public final class Subscription extends StoredRow {
         super(changeLog);
         this.id = id;
         this.consumer = consumer;
-        pendingRows = new PendingRows(changeLog, this, consumer.pendingCharge());
+        pendingRows = new PendingRows(changeLog, this, this::key, consumer);
         pending = pendingRows.pending();
         charge = budget().newCharge(consumer.owner());
     }

@@ -1,9 +1,13 @@
 package io.stanchion.raftsm.model;
 
 import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.delivery.DeliveryReservation;
+import io.stanchion.raftsm.delivery.pending.DeliveryReservation;
+import io.stanchion.raftsm.effect.Effect;
+import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +77,32 @@ public final class Subscriptions {
         return created;
     }
 
+    /** Adds a consumer that only JetStream knows. It is not among the consumers of its channel, and its JetStream member has its row. */
+    public Consumer newConsumerWithoutSubscriptions(long id, Channel channel, Owner owner, long lastSent) {
+        Consumer created = new Consumer(changeLog, id, channel, ConsumerName.NONE, owner, lastSent, lastSent);
+        put(created);
+        return created;
+    }
+
+    /** Adds the effects with which a new leader gets all consumers. */
+    void beginTerm(EffectCollector out) {
+        out.add(new Effect.TermBegun(
+                header.deliveredUntilNanos,
+                consumers.values().stream()
+                        .filter(Consumer::hasSubscriptions)
+                        .map(Consumer::snapshot)
+                        .toList()));
+        jetStreamMembers().forEach(member -> out.add(member.toEffect(false)));
+    }
+
+    /** Of all streams, the oldest first. */
+    public List<JetStreamMember> jetStreamMembers() {
+        return consumers.values().stream()
+                .map(Consumer::jetStreamMember)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
     /** A client becomes a member of a consumer. */
     public Subscription join(Consumer consumer, ClientSession owner, SubscriptionOptions options, EffectCollector out) {
         // A plain subscription and its consumer have one ID, and one row under it.
@@ -91,7 +121,7 @@ public final class Subscriptions {
     }
 
     /** An ID for a consumer or a subscription. */
-    long nextId() {
+    public long nextId() {
         header.changed();
         return header.nextSubscription++;
     }
@@ -152,7 +182,7 @@ public final class Subscriptions {
     }
 
     /** Removes a consumer with all its members. The caller notifies the leader. */
-    void remove(Consumer consumer) {
+    public void remove(Consumer consumer) {
         for (Subscription member : consumer.members()) {
             byAckInbox.remove(member.ackInbox(), member);
             member.goOffline();

@@ -2,10 +2,11 @@ package io.stanchion.gateway.core.forwarding;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A message that a JetStream behind a link delivers. Between servers its subject is the consumer's inbox, and the subject under which it
+ * A message that JetStream delivers, from this cluster or from behind a link. Between servers its subject is the consumer's inbox, and the subject under which it
  * was stored follows the reply: {@code $JS.ACK.<...>@orders}.
  */
 public final class JetStreamDelivery {
@@ -15,6 +16,13 @@ public final class JetStreamDelivery {
     private static final int DOTS_BEFORE_SUFFIX = 8;
 
     private JetStreamDelivery() {}
+
+    /** The reply subject between servers. Consumes both buffers. */
+    public static Subject reply(ByteBuffer ackSubject, ByteBuffer storedSubject) {
+        ByteBuffer reply = ByteBuffer.allocate(ackSubject.remaining() + 1 + storedSubject.remaining());
+        return Subject.ofBytes(
+                reply.put(ackSubject).put((byte) '@').put(storedSubject).array());
+    }
 
     /** The message as a client must see it: under the stored subject, and without the suffix. Any other message is returned as it is. */
     public static Message forClient(Message message) {

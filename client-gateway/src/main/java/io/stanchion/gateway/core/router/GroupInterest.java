@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.forwarding.NextHop;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -128,5 +129,21 @@ final class GroupInterest {
         int[] shrunk = Arrays.copyOf(weights, weights.length - 1);
         System.arraycopy(weights, index + 1, shrunk, index, shrunk.length - index);
         return new GroupInterest(name, members, CopyOnWriteArrays.without(peers, peers[index]), shrunk);
+    }
+
+    /** Whether all members on this node, and the paths to all nodes with members, can take more messages. */
+    boolean isWritable() {
+        for (int i = 0; i < members.size(); i++) {
+            if (!members.get(i).subscriber().isWritable()) {
+                return false;
+            }
+        }
+        for (Peer peer : peers) {
+            NextHop.Path path = peer.path();
+            if (path != null && !path.isWritable()) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -240,6 +240,13 @@ public final class Router implements MessageBus {
         return !trie().match(subject).isEmpty();
     }
 
+    /** Whether a queue group has a member for this literal subject, on any known node or behind any link. */
+    public boolean hasGroupMember(Subject subject, Subject queueGroup) {
+        Interests found = trie().match(subject);
+        return found.group(queueGroup) != null
+                || !found.links().members(queueGroup).isEmpty();
+    }
+
     /** Whether a link of this node or of another node has announced exactly this pattern. */
     public boolean isAnnouncedByLink(Subject pattern) {
         return !trie().at(pattern).links().isEmpty();
@@ -301,6 +308,13 @@ public final class Router implements MessageBus {
             return local.subscriber().isWritable();
         }
         return !(destination instanceof NextHop.Path path) || path.isWritable();
+    }
+
+    /** Like {@link #isWritable(Object)}. If the destination is a queue group, which may choose any member, all of them must be writable. */
+    public boolean isWritable(Subject subject, Object destination) {
+        GroupInterest group =
+                destination instanceof Subject name ? trie().match(subject).group(name) : null;
+        return group == null ? isWritable(destination) : group.isWritable();
     }
 
     @Override

@@ -3,11 +3,15 @@ package io.stanchion.node.delivery;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.delivery.deadletter.DeadLetterRules;
+import io.stanchion.node.delivery.jetstream.JetStreamDeliveries;
+import io.stanchion.node.delivery.jetstream.JetStreamPorts;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.delivery.time.Deadlines;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.StartDeliveryProto;
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.delivery.Delivery;
@@ -15,20 +19,29 @@ import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.MemberBuffer;
 import io.stanchion.raftsm.delivery.MemberPrefetch;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.Acknowledged;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.ConsumerMoved;
 import io.stanchion.raftsm.effect.Effect.ConsumerRestored;
+import io.stanchion.raftsm.effect.Effect.JetStreamMemberChanged;
+import io.stanchion.raftsm.effect.Effect.JetStreamMemberLeft;
 import io.stanchion.raftsm.effect.Effect.MemberChanged;
 import io.stanchion.raftsm.effect.Effect.MemberLeft;
 import io.stanchion.raftsm.effect.Effect.MessagesChanged;
+import io.stanchion.raftsm.effect.Effect.StreamMessagesChanged;
 import io.stanchion.raftsm.effect.Effect.TermBegun;
 import io.stanchion.raftsm.model.view.Listing;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers messages to all subscribers, driven by applied entries, client acks and connection state. The {@link Dispatchers} decide which
@@ -50,6 +63,17 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     private final Predicate<Delivery> isPending;
     private final StanCounters counters;
     private DeadLetterRules rules;
+
+    private final Function<JetStreamPorts, JetStreamDeliveries> newJetStream;
+    private @Nullable JetStreamPorts jetStreamPorts;
+
+    /** Null until JetStream is used in this term. */
+    private @Nullable JetStreamDeliveries jetStream;
+
+    /** Requests for JetStream consumers that came before the term has begun. Their gateways limit them. */
+    private final List<Runnable> early = new ArrayList<>();
+
+    private long deliveredUntilNanos;
 
     /** When a dispatcher must check a subscription again, on the log's clock. */
     private final Deadlines<Long> ackDeadlines = new Deadlines<>();
@@ -92,6 +116,17 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                 settings.effectsMax());
         this.groupPrefetcher = new GroupPrefetcher(buffers, new DeliveryPage(ports.reader()), runner, counters, trace);
         groupPrefetcher.setEnabled(settings.queueGroupPrefetch());
+        this.newJetStream = given -> new JetStreamDeliveries(
+                term,
+                given,
+                new JetStreamDeliveries.Leader(
+                        dispatchers,
+                        ports.reader(),
+                        runner.largeMemory(),
+                        clocks,
+                        mailbox,
+                        mayDeliver,
+                        command -> proposer.propose(command, reply -> {})));
     }
 
     /** Handles an effect of an applied entry. Returns false for effects that do not concern only deliveries. */
@@ -110,6 +145,13 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
             dispatchers.restore(restored.consumer());
         } else if (effect instanceof TermBegun taken) {
             dispatchers.begin(taken.deliveredUntilNanos(), taken.consumers());
+            deliveredUntilNanos = taken.deliveredUntilNanos();
+        } else if (effect instanceof StreamMessagesChanged changed) {
+            withJetStream(consumers -> consumers.onStreamChanged(changed.change()));
+        } else if (effect instanceof JetStreamMemberChanged changed) {
+            withJetStream(consumers -> consumers.onMember(changed.consumer(), changed.member(), changed.isCreated()));
+        } else if (effect instanceof JetStreamMemberLeft left) {
+            withJetStream(consumers -> consumers.onMemberLeft(left.member()));
         } else {
             if (effect instanceof ChannelDeleted deleted) {
                 dispatchers.onChannelDeleted(deleted.channelId());
@@ -117,6 +159,51 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
             return false;
         }
         return true;
+    }
+
+    void serveJetStream(JetStreamPorts given) {
+        jetStreamPorts = given;
+    }
+
+    /** Does nothing on a node that does not serve JetStream. */
+    private void withJetStream(Consumer<JetStreamConsumers> action) {
+        if (jetStream == null && jetStreamPorts != null) {
+            jetStream = newJetStream.apply(jetStreamPorts);
+            jetStream.consumers().begin(deliveredUntilNanos);
+        }
+        if (jetStream != null) {
+            action.accept(jetStream.consumers());
+        }
+    }
+
+    /** Runs a request for JetStream consumers, in order, once the term has begun. */
+    void whenBegun(Consumer<JetStreamConsumers> request) {
+        if (dispatchers.isActive() && early.isEmpty()) {
+            withJetStream(request);
+        } else {
+            early.add(() -> withJetStream(request));
+        }
+    }
+
+    /** Handles pulls, acks and flow control. The reply to acks waits until they are committed. */
+    void onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
+        whenBegun(consumers -> consumers.onRequest(account, request, reply -> {
+            if (reply.getDeliveredUntil() == 0) {
+                onReply.accept(reply);
+            } else if (request.getAcksCount() > 0) {
+                afterReport(() -> onReply.accept(reply));
+            } else {
+                reports.whenRecorded(() -> onReply.accept(reply));
+            }
+        }));
+    }
+
+    /** Reports at once, and runs the task when the report is committed. */
+    void afterReport(Runnable task) {
+        if (!reports.hasRecorded(reports.now())) {
+            reports.expedite();
+        }
+        reports.whenRecorded(task);
     }
 
     /** Applies new settings, also to pending messages. */
@@ -156,6 +243,10 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     /** Does what is due, and a bounded part of what is queued. Returns whether there is more to send now. */
     boolean runOnce() {
+        if (!early.isEmpty() && dispatchers.isActive()) {
+            early.forEach(Runnable::run);
+            early.clear();
+        }
         long now = clocks.logNanos();
         for (Long due = ackDeadlines.pollDue(now); due != null; due = ackDeadlines.pollDue(now)) {
             dispatchers.expire(due);
@@ -163,8 +254,9 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         inboxes.poll(this);
         runner.retryBackpressured();
         boolean isAllowed = deliverPages();
+        boolean hasMore = jetStream != null && jetStream.runOnce();
         reports.propose();
-        return isAllowed && !runner.isIdle();
+        return hasMore || (isAllowed && !runner.isIdle());
     }
 
     /** Returns false if it had to stop. */
@@ -206,11 +298,14 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     /** On the log's clock, or {@link Deadlines#NONE}. */
     long nextAckDeadline() {
-        return ackDeadlines.earliest();
+        return Math.min(ackDeadlines.earliest(), jetStream == null ? Deadlines.NONE : jetStream.nextTimer());
     }
 
     void close() {
         runner.close();
+        if (jetStream != null) {
+            jetStream.close();
+        }
     }
 
     // Calls from the dispatchers

@@ -130,7 +130,7 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
     @Override
     public void onLargeMessage(long sequence, long timestampNanos, LargeRecord record) {
         if (large == null && wanted.contains(sequence)) {
-            large = new LargeMessage(channel, sequence, timestampNanos, redeliveryCount, record);
+            large = LargeMessage.ofStreaming(channel, sequence, timestampNanos, redeliveryCount, record);
         }
     }
 

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.delivery.large.LargeDeliveries;
@@ -76,9 +77,14 @@ final class DeliveryRunner {
         this.reader = reader;
         this.loader = new PageLoader(reader, mailbox, this::resume);
         this.page = new DeliveryPage(reader);
-        this.large = new LargeDeliveries(reader, loader.threads(), mailbox::post, this::resume);
+        this.large =
+                new LargeDeliveries(reader, new LargeMessageMemory(), loader.threads(), mailbox::post, this::resume);
         this.prefetcher = prefetcher;
         counters.onTermBegun(large.memory());
+    }
+
+    LargeMessageMemory largeMemory() {
+        return large.memory();
     }
 
     Prefetcher prefetcher() {

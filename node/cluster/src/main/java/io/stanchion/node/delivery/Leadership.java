@@ -1,5 +1,10 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.node.delivery.jetstream.JetStreamPorts;
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.effect.Effect;
@@ -15,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +36,7 @@ public final class Leadership implements AutoCloseable {
     private volatile LeaderSettings settings;
     private volatile BooleanSupplier mayBegin = () -> true;
 
+    private volatile @Nullable JetStreamPorts jetStream;
     private final Lock lock = new ReentrantLock();
 
     // Guarded by the lock. The effective settings are derived from these fields.
@@ -59,11 +66,20 @@ public final class Leadership implements AutoCloseable {
         mayBegin = condition;
     }
 
+    /** Each later term serves the consumers of JetStream. */
+    public void serveJetStream(JetStreamPorts served) {
+        jetStream = served;
+    }
+
     /** This node leads, and everything of earlier terms is applied. Called on the apply thread. */
     public void onLeaderReady(long term) {
         LeaderSettings known = settings;
         LeaderTerm begun = new LeaderTerm(term, known, ports);
         begun.beginOnlyIf(mayBegin);
+        JetStreamPorts served = jetStream;
+        if (served != null) {
+            begun.deliveries().serveJetStream(served);
+        }
         end(current.getAndSet(begun));
         if (!known.equals(settings)) {
             begun.reconfigure(settings); // the settings changed meanwhile
@@ -132,6 +148,32 @@ public final class Leadership implements AutoCloseable {
         if (leading != null) {
             leading.acknowledge(nodeId, acks);
         }
+    }
+
+    /**
+     * Passes on a pull, acks or the answer to a flow control request. May be called from any thread; returns at once, with false if this node
+     * does not lead.
+     *
+     * @param onReply called on the leader's thread when a pull has ended or acks are committed; never if the term ends before
+     */
+    public boolean onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
+        return withDeliveries(deliveries -> deliveries.onConsumerRequest(account, request, onReply));
+    }
+
+    /** Like {@link #onConsumerRequest}, and in order with it, for a query about one consumer or a list of them. */
+    public boolean queryConsumers(String account, Query query, Consumer<QueryReply> onReply) {
+        return withDeliveries(
+                deliveries -> deliveries.whenBegun(consumers -> consumers.query(account, query, onReply)));
+    }
+
+    /** Like {@link #onConsumerRequest}, for a task that needs all earlier acks to be applied, with the retention that follows from them. */
+    public boolean afterAcksCommitted(Runnable task) {
+        return withDeliveries(deliveries -> deliveries.whenBegun(consumers -> deliveries.afterReport(task)));
+    }
+
+    private boolean withDeliveries(Consumer<Deliveries> action) {
+        LeaderTerm leading = current.get();
+        return leading != null && leading.execute(() -> action.accept(leading.deliveries()));
     }
 
     /**

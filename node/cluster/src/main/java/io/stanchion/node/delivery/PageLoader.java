@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Loads pages of old messages into the store's cache on the threads {@code page-loader}, so that only their subscribers wait for the disk.
  * Owned by the thread {@code leader-term}. Only that thread starts a load, so loads do not run far ahead of deliveries.
  */
-final class PageLoader {
+public final class PageLoader {
     private static final Logger log = LoggerFactory.getLogger(PageLoader.class);
     private static final int LOADS_MAX = 8;
     private static final long IDLE_SECONDS = 10;
@@ -34,7 +34,7 @@ final class PageLoader {
     private record Page(long subscription, long channelId, long first, long last) {}
 
     /** @param onLoaded receives the subscription when its load has ended, successfully or not */
-    PageLoader(MessageReader reader, Mailbox mailbox, LongConsumer onLoaded) {
+    public PageLoader(MessageReader reader, Mailbox mailbox, LongConsumer onLoaded) {
         this.reader = reader;
         this.mailbox = mailbox;
         this.onLoaded = onLoaded;
@@ -42,23 +42,23 @@ final class PageLoader {
     }
 
     /** Replaces a load for this subscription that has not started yet. */
-    void load(long subscription, long channelId, long first, long last) {
+    public void load(long subscription, long channelId, long first, long last) {
         waiting.put(subscription, new Page(subscription, channelId, first, last));
         startNext();
     }
 
     /** The threads, for other reads from the disk. */
-    Executor threads() {
+    public Executor threads() {
         return threads;
     }
 
     /** Drops a load that has not started yet. */
-    void cancel(long subscription) {
+    public void cancel(long subscription) {
         waiting.remove(subscription);
     }
 
     /** Returns at once. Running loads end on their own. */
-    void close() {
+    public void close() {
         waiting.clear();
         threads.shutdown();
     }

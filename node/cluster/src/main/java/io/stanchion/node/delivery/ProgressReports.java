@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Reports deliveries and acks to the log: one entry for all subscriptions, a few milliseconds later. When a report is committed, the
@@ -35,6 +36,12 @@ final class ProgressReports {
 
     /** @param reportedThen the acks are committed with the report after which {@link DirtyConsumers#reported} has this value */
     private record Frame(String nodeId, long number, long reportedThen) {}
+
+    /** Tasks that wait for a report, oldest first. */
+    private final Deque<Waiter> waiters = new ArrayDeque<>();
+
+    /** @param reportedThen as in {@link Frame} */
+    private record Waiter(Runnable task, long reportedThen) {}
 
     /** {@link DirtyConsumers#reported} after the last report that was committed. */
     private long recorded;
@@ -61,6 +68,22 @@ final class ProgressReports {
     /** The dispatchers know these acks, so the next report contains them. */
     void acknowledged(String nodeId, long frame) {
         frames.add(new Frame(nodeId, frame, reports.reportedTarget()));
+    }
+
+    /** Runs a task when all that the dispatchers know now is in the log. */
+    void whenRecorded(Runnable task) {
+        if (hasRecorded(now())) {
+            task.run();
+        } else {
+            waiters.add(new Waiter(task, now()));
+        }
+    }
+
+    private void moveWaiters(LongUnaryOperator target) {
+        for (int left = waiters.size(); left > 0; left--) {
+            Waiter waiter = waiters.remove();
+            waiters.add(new Waiter(waiter.task, target.applyAsLong(waiter.reportedThen)));
+        }
     }
 
     /** The next report is due at once. */
@@ -99,6 +122,9 @@ final class ProgressReports {
             dueNanos = now; // the rest of a long report comes at once
         }
         long then = reports.reported();
+        if (reports.isEmpty()) {
+            moveWaiters(target -> Math.min(target, then)); // a consumer that they wait for may be gone
+        }
         if (report.getConsumersCount() == 0) {
             record(then); // acks that match no pending message
             return;
@@ -110,7 +136,7 @@ final class ProgressReports {
     }
 
     private boolean isDue(long now) {
-        if (!dispatchers.isActive() || (reports.isEmpty() && frames.isEmpty())) {
+        if (!dispatchers.isActive() || (reports.isEmpty() && frames.isEmpty() && waiters.isEmpty())) {
             return false;
         }
         if (dueNanos == Deadlines.NONE) {
@@ -127,6 +153,7 @@ final class ProgressReports {
             List<Frame> all = List.copyOf(frames);
             frames.clear();
             all.forEach(frame -> frames.add(new Frame(frame.nodeId, frame.number, later)));
+            moveWaiters(target -> later);
         } else {
             dispatchers.onReported(report);
             record(then);
@@ -142,6 +169,9 @@ final class ProgressReports {
             frames.remove();
         }
         done.forEach(keepers::recorded);
+        while (!waiters.isEmpty() && waiters.element().reportedThen <= then) {
+            waiters.remove().task.run();
+        }
     }
 
     /** Monotonic nanoseconds. */

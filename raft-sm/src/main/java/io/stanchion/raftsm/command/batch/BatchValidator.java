@@ -14,6 +14,7 @@ import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.ImportDurable;
 import io.stanchion.raftsm.command.ImportMessages;
 import io.stanchion.raftsm.command.MoveDurable;
+import io.stanchion.raftsm.command.PutConsumer;
 import io.stanchion.raftsm.command.RaiseFeatureLevel;
 import io.stanchion.raftsm.command.ReportProgress;
 import io.stanchion.raftsm.command.SetChannelLimits;
@@ -66,7 +67,8 @@ final class BatchValidator {
             case RAISE_FEATURE_LEVEL -> RaiseFeatureLevel.check(command.getRaiseFeatureLevel());
             case IMPORT_MESSAGES -> ImportMessages.check(command.getImportMessages());
             case IMPORT_DURABLE -> ImportDurable.check(command.getImportDurable());
-            case COMMAND_NOT_SET, PUT_CONSUMER, DELETE_CONSUMER -> "a command that this version does not know";
+            case PUT_CONSUMER -> PutConsumer.check(command.getPutConsumer());
+            case COMMAND_NOT_SET -> "a command that this version does not know";
             default -> "";
         };
     }

@@ -29,6 +29,7 @@ import io.stanchion.raftsm.command.Configure;
 import io.stanchion.raftsm.command.CreateChannel;
 import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.DeleteChannel;
+import io.stanchion.raftsm.command.DeleteConsumer;
 import io.stanchion.raftsm.command.DeleteDurable;
 import io.stanchion.raftsm.command.EndImport;
 import io.stanchion.raftsm.command.ExpireChannel;
@@ -39,6 +40,7 @@ import io.stanchion.raftsm.command.MoveDurable;
 import io.stanchion.raftsm.command.OpenSession;
 import io.stanchion.raftsm.command.PingSession;
 import io.stanchion.raftsm.command.PurgeChannel;
+import io.stanchion.raftsm.command.PutConsumer;
 import io.stanchion.raftsm.command.RaiseFeatureLevel;
 import io.stanchion.raftsm.command.ReportDigest;
 import io.stanchion.raftsm.command.ReportProgress;
@@ -114,7 +116,9 @@ final class CommandCodec {
             case IMPORT_MESSAGES -> withUpload(proto, ImportMessages.from(proto.getImportMessages()));
             case IMPORT_DURABLE -> ImportDurable.from(proto.getImportDurable());
             case STREAM -> StreamCodec.decode(proto);
-            case COMMAND_NOT_SET, PUT_CONSUMER, DELETE_CONSUMER ->
+            case PUT_CONSUMER -> new PutConsumer(proto.getPutConsumer());
+            case DELETE_CONSUMER -> new DeleteConsumer(proto.getDeleteConsumer());
+            case COMMAND_NOT_SET ->
                 throw new IllegalStateException("a command in the log that this version does not know");
         };
     }

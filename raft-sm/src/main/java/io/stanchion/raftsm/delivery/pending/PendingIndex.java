@@ -67,6 +67,11 @@ public final class PendingIndex implements PendingMessages.Listener {
         return byDeadline.higher(position(PendingMessages.EXHAUSTED, sequence));
     }
 
+    /** The range with the earliest deadline after this time, and the lowest sequence among those; null if there is none. */
+    public @Nullable Range firstDueAfter(long timeNanos) {
+        return byDeadline.higher(position(timeNanos, Long.MAX_VALUE));
+    }
+
     /** A search key for {@link #byDeadline}. */
     private static Range position(long deadlineNanos, long sequence) {
         return new Range(sequence, sequence, deadlineNanos, 0, 0);

@@ -229,6 +229,19 @@ public final class PendingMessages {
         return range != null && range.span().contains(sequence) ? range : null;
     }
 
+    /** The parts of the ranges that lie within {@code first..last}, in sequence order. */
+    public List<Range> within(long first, long last) {
+        List<Range> parts = new ArrayList<>();
+        Range range = atOrAfter(first);
+        while (range != null && range.first <= last) {
+            if (range.span().containsAny(first, last)) {
+                parts.add(range.part(first, last));
+            }
+            range = range.last < last ? atOrAfter(range.last + 1) : null;
+        }
+        return parts;
+    }
+
     /** How many are pending of this message and later ones. */
     public long sizeFrom(long sequence) {
         long count = size;
@@ -238,8 +251,8 @@ public final class PendingMessages {
         return count;
     }
 
-    /** The first range that ends with this sequence or later. */
-    private @Nullable Range atOrAfter(long sequence) {
+    /** The first range that ends with this sequence or later; null if there is none. */
+    public @Nullable Range atOrAfter(long sequence) {
         Map.Entry<Long, Range> entry = ranges.floorEntry(sequence);
         if (entry == null || entry.getValue().last < sequence) {
             entry = ranges.higherEntry(sequence);

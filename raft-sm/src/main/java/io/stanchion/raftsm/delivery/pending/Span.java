@@ -18,7 +18,7 @@ public record Span(long first, long last, long gaps) {
     }
 
     /** Whether a span from {@code first} to {@code last} can have gaps. */
-    static boolean fitsBitmap(long first, long last) {
+    public static boolean fitsBitmap(long first, long last) {
         return last - first < BITMAP_LENGTH;
     }
 
@@ -68,7 +68,7 @@ public record Span(long first, long last, long gaps) {
     }
 
     /** Up to {@code count} sequences, beginning with {@code from}, which must be in this span. */
-    Span take(long from, long count) {
+    public Span take(long from, long count) {
         Span rest = part(from, last);
         if (count >= rest.size()) {
             return rest;
@@ -86,7 +86,7 @@ public record Span(long first, long last, long gaps) {
     }
 
     /** This span and a later one, with gaps between them. Together they must fit the bitmap. */
-    Span followedBy(Span next) {
+    public Span followedBy(Span next) {
         long between = lowBits(next.first - last - 1) << (last + 1 - first);
         return new Span(first, next.last, gaps | between | next.gaps << (next.first - first));
     }

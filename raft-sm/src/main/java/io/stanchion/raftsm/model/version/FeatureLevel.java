@@ -32,7 +32,15 @@ public final class FeatureLevel {
 
     /** The level that a command needs, if it is not the first one. */
     private static Map<CommandCase, Integer> laterCommands() {
-        return Map.of(CommandCase.ASSIGN_LINKS, LINKS, CommandCase.STREAM, JETSTREAM);
+        return Map.of(
+                CommandCase.ASSIGN_LINKS,
+                LINKS,
+                CommandCase.STREAM,
+                JETSTREAM,
+                CommandCase.PUT_CONSUMER,
+                JETSTREAM,
+                CommandCase.DELETE_CONSUMER,
+                JETSTREAM);
     }
 
     /** The highest level that this version knows. */

@@ -196,7 +196,7 @@ class DigestTest {
         applyALife();
         DigestTest upgradedLater = new DigestTest();
         upgradedLater.applyALife();
-        upgradedLater.state.channels().forEach(Channel::beginChain);
+        upgradedLater.state.channels().forEach(channel -> channel.messages().beginChain());
         assertThat(digest()).isNotEqualTo(upgradedLater.digest());
         assertThat(digest().isComparableTo(upgradedLater.digest())).isFalse();
 

@@ -26,7 +26,7 @@ public final class LargeDeliveries {
     private final Executor loaders;
     private final Executor leader;
     private final LongConsumer onIdle;
-    private final LargeMessageMemory memory = new LargeMessageMemory();
+    private final LargeMessageMemory memory;
     private final Map<Long, Transfer> bySubscription = new HashMap<>();
 
     /** The subscription that waits for a message. */
@@ -34,7 +34,7 @@ public final class LargeDeliveries {
         /** Whether the message is still the next one, and can be sent now. If not, the caller starts again later. */
         boolean isReady();
 
-        /** @param content a pb.MsgProto; only lent */
+        /** @param content the whole message; only lent */
         void send(ByteBuf content);
 
         /** The message was deleted, or cannot be sent by this node. */
@@ -46,7 +46,9 @@ public final class LargeDeliveries {
      * @param leader runs a task on the thread that owns this object
      * @param onIdle receives a subscription that is no longer busy
      */
-    public LargeDeliveries(MessageReader reader, Executor loaders, Executor leader, LongConsumer onIdle) {
+    public LargeDeliveries(
+            MessageReader reader, LargeMessageMemory memory, Executor loaders, Executor leader, LongConsumer onIdle) {
+        this.memory = memory;
         this.reader = reader;
         this.loaders = loaders;
         this.leader = leader;

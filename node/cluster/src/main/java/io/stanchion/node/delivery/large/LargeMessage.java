@@ -10,24 +10,38 @@ import io.stanchion.raftsm.store.codec.MessageReader;
  * One delivery of a large message, before its data is read.
  *
  * @param channel the name that the subscriber knows, without the account
+ * @param head what the subscriber gets before the data
+ * @param tail what it gets after the data
  */
-public record LargeMessage(
-        String channel, long sequence, long timestampNanos, int redeliveryCount, LargeRecord record) {
-    /** Reads the data, and writes the message as a pb.MsgProto. Blocks. Returns false if the message was deleted meanwhile. */
-    boolean tryWrite(MessageReader reader, ChunkedBuffer target) {
+public record LargeMessage(String channel, long sequence, ByteString head, LargeRecord record, ByteString tail) {
+    /** The message as a pb.MsgProto. */
+    public static LargeMessage ofStreaming(
+            String channel, long sequence, long timestampNanos, int redeliveryCount, LargeRecord record) {
         ByteString head = MsgProto.newBuilder()
                 .setSequence(sequence)
                 .setSubject(channel)
                 .build()
                 .toByteString();
-        target.append(head.concat(record.prefix()).toByteArray());
-        boolean isComplete = reader.readData(record, chunk -> target.append(chunk.toByteArray()));
-        target.append(MsgProto.newBuilder()
+        ByteString tail = MsgProto.newBuilder()
                 .setTimestamp(timestampNanos)
                 .setRedelivered(redeliveryCount > 0)
                 .setRedeliveryCount(redeliveryCount)
                 .build()
-                .toByteArray());
+                .toByteString();
+        return new LargeMessage(channel, sequence, head.concat(record.prefix()), record, tail);
+    }
+
+    /** Reads the data, and writes the whole message. Blocks. Returns false if the message was deleted meanwhile. */
+    boolean tryWrite(MessageReader reader, ChunkedBuffer target) {
+        append(head, target);
+        boolean isComplete = reader.readData(record, chunk -> append(chunk, target));
+        append(tail, target);
         return isComplete;
+    }
+
+    private static void append(ByteString part, ChunkedBuffer target) {
+        if (!part.isEmpty()) {
+            target.append(part.toByteArray());
+        }
     }
 }

@@ -1,10 +1,10 @@
-package io.stanchion.raftsm.delivery;
+package io.stanchion.raftsm.delivery.pending;
 
 /**
  * The reserved sequence of a consumer: how far the leader may deliver before its next report is in the log. The next
  * leader flags all messages up to that sequence as redelivered, unless it has better information. So the reservation is
  * as small as the consumer's rate allows: at first the credit of its members, and more once members have had to wait
- * for the log.
+ * for the log. JetStream reserves consumer sequences in the same way.
  */
 public final class DeliveryReservation {
     private static final long AHEAD_MIN = 4;
@@ -26,7 +26,7 @@ public final class DeliveryReservation {
     /** Whether the reservation was capped, so that a report in flight must not extend it. */
     private boolean isLimited;
 
-    DeliveryReservation(long last, long lastSent) {
+    public DeliveryReservation(long last, long lastSent) {
         this.last = last;
         this.sentAtLastReport = lastSent;
     }
@@ -40,7 +40,7 @@ public final class DeliveryReservation {
         return lastSent + credit;
     }
 
-    long last() {
+    public long last() {
         return last;
     }
 
@@ -50,7 +50,7 @@ public final class DeliveryReservation {
      *
      * @param lastSent all messages up to this sequence were delivered or trimmed
      */
-    long next(long lastSent, long credit) {
+    public long next(long lastSent, long credit) {
         long sent = lastSent - sentAtLastReport;
         sentAtLastReport = lastSent;
         boolean isTooShort = isBlocked && wasBlocked; // a single wait may be due to a new member
@@ -69,23 +69,23 @@ public final class DeliveryReservation {
      * Records that a member waits for the reservation. An earlier report in flight may unblock it before the next
      * report.
      */
-    void markBlocked() {
+    public void markBlocked() {
         isBlocked = true;
     }
 
     /** Whether the reservation is larger than an idle consumer needs. */
-    boolean isOverReserved() {
+    public boolean isOverReserved() {
         return ahead > 0;
     }
 
-    void limitTo(long sequence) {
+    public void limitTo(long sequence) {
         last = Math.min(last, sequence);
         ahead = 0;
         isLimited = true;
     }
 
     /** Called when the log contains this reserved sequence. */
-    void extendTo(long reported) {
+    public void extendTo(long reported) {
         if (!isLimited) {
             last = Math.max(last, reported);
         }

@@ -1,0 +1,313 @@
+package io.stanchion.node.delivery.jetstream;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.node.delivery.Mailbox;
+import io.stanchion.node.delivery.PageLoader;
+import io.stanchion.node.delivery.large.LargeDeliveries;
+import io.stanchion.node.delivery.time.Clocks;
+import io.stanchion.node.delivery.time.Deadlines;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.raftsm.delivery.Dispatchers;
+import io.stanchion.raftsm.delivery.jetstream.Destination;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
+import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
+import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
+import io.stanchion.raftsm.delivery.jetstream.ScanResult;
+import io.stanchion.raftsm.delivery.jetstream.Status;
+import io.stanchion.raftsm.model.consumer.ConsumerScan;
+import io.stanchion.raftsm.store.codec.MessageReader;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the {@link JetStreamConsumers} with the store, the routers and the clock. Members take turns round-robin, about one page each. A
+ * member has no turn while it waits for the disk, or while its earlier messages are not sent. Nothing is sent unless the leader may deliver,
+ * which is asked again after each read. Owned by the thread {@code leader-term}.
+ */
+public final class JetStreamDeliveries implements JetStreamSink {
+    /** Turns between two timer checks. */
+    private static final int TURNS_PER_ITERATION = 16;
+
+    private final Term term;
+    private final JetStreamPorts ports;
+    private final Leader leader;
+    private final MessageReader reader;
+    private final JetStreamConsumers consumers;
+    private final PageLoader loader;
+    private final LargeDeliveries large;
+    private final Outbox.PageBuffer buffer = new Outbox.PageBuffer();
+
+    /** On the log's clock. */
+    private final Deadlines<Long> timers = new Deadlines<>();
+
+    private final Set<Long> scheduled = new LinkedHashSet<>();
+    private final Set<Long> loading = new HashSet<>();
+
+    /** Only of the members that have something to send. */
+    private final Map<Long, Outbox> outboxes = new LinkedHashMap<>();
+
+    /** The outbox of the member that has sent last, which saves a lookup for each message. */
+    private @Nullable Outbox lastOutbox;
+
+    private long lastMember;
+
+    /**
+     * The parts of a term that JetStream shares with NATS Streaming.
+     *
+     * @param propose does not report the outcome
+     */
+    public record Leader(
+            Dispatchers dispatchers,
+            MessageReader reader,
+            LargeMessageMemory largeMemory,
+            Clocks clocks,
+            Mailbox mailbox,
+            BooleanSupplier mayDeliver,
+            Consumer<CommandProto> propose) {}
+
+    public JetStreamDeliveries(Term term, JetStreamPorts ports, Leader leader) {
+        this.term = term;
+        this.ports = ports;
+        this.leader = leader;
+        reader = leader.reader;
+        consumers = new JetStreamConsumers(leader.dispatchers, term.number(), leader.clocks::logNanos, this);
+        loader = new PageLoader(reader, leader.mailbox, this::onLoaded);
+        large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, this::schedule);
+    }
+
+    public JetStreamConsumers consumers() {
+        return consumers;
+    }
+
+    /** Does what is due, and a bounded part of what is queued. Returns whether there is more to send now. */
+    public boolean runOnce() {
+        long now = leader.clocks.logNanos();
+        List<Long> due = new ArrayList<>(0);
+        for (Long member = timers.pollDue(now); member != null; member = timers.pollDue(now)) {
+            due.add(member);
+        }
+        due.forEach(consumers::onTimer);
+        flush();
+        for (int i = 0; i < TURNS_PER_ITERATION && !scheduled.isEmpty(); i++) {
+            if (!leader.mayDeliver.getAsBoolean()) {
+                return false;
+            }
+            Long member = scheduled.iterator().next();
+            scheduled.remove(member);
+            // Otherwise the end of the load, or of the large message, schedules it again.
+            if (!loading.contains(member) && !large.isBusy(member)) {
+                consumers.serve(member);
+                flush();
+            }
+        }
+        return !scheduled.isEmpty();
+    }
+
+    /** On the log's clock, or {@link Deadlines#NONE}. */
+    public long nextTimer() {
+        return timers.earliest();
+    }
+
+    public void close() {
+        loader.close();
+    }
+
+    // Sending
+
+    private void flush() {
+        if (!outboxes.isEmpty()) {
+            lastOutbox = null;
+            outboxes.entrySet().removeIf(entry -> tryFlush(entry.getKey(), entry.getValue()));
+        }
+    }
+
+    /** Returns whether the outbox is empty. */
+    private boolean tryFlush(long member, Outbox outbox) {
+        for (Outbox.Item item = outbox.first(); item != null; item = outbox.first()) {
+            if (large.isBusy(member) || !leader.mayDeliver.getAsBoolean()) {
+                return false;
+            }
+            Destination to = item.destination();
+            if (item instanceof Outbox.Large waiting) {
+                Owner owner = Owner.of(to.account(), to.recipient().login().user(), member);
+                large.start(member, owner, waiting.message(), new LargeReceiver(outbox, waiting));
+                continue;
+            }
+            outbox.removeFirst();
+            if (item instanceof Outbox.Page page) {
+                routerOf(to).publish(page.page());
+            } else if (item instanceof Outbox.Single single) {
+                routerOf(to).publish(single.message());
+            }
+        }
+        return true;
+    }
+
+    /** The message stays the first of its outbox until it is sent. */
+    private final class LargeReceiver implements LargeDeliveries.Receiver {
+        private final Outbox outbox;
+        private final Outbox.Large item;
+
+        LargeReceiver(Outbox outbox, Outbox.Large item) {
+            this.outbox = outbox;
+            this.item = item;
+        }
+
+        @Override
+        public boolean isReady() {
+            return leader.mayDeliver.getAsBoolean();
+        }
+
+        @Override
+        public void send(ByteBuf content) {
+            routerOf(item.destination())
+                    .publish(outbox.messageTo(
+                            item.destination(),
+                            item.reply(),
+                            item.message().head().size(),
+                            content));
+            skip();
+        }
+
+        @Override
+        public void skip() {
+            outbox.removeFirst();
+        }
+    }
+
+    private Router routerOf(Destination destination) {
+        return ports.routers().apply(destination.account());
+    }
+
+    private Outbox outboxOf(long member) {
+        if (lastOutbox == null || lastMember != member) {
+            lastOutbox = outboxes.computeIfAbsent(member, id -> new Outbox(term, buffer));
+            lastMember = member;
+        }
+        return lastOutbox;
+    }
+
+    // Calls from the consumers
+
+    @Override
+    public Destination.Reach reach(Destination destination) {
+        Router router = routerOf(destination);
+        Subject subject = Outbox.subjectOf(destination);
+        Object found = router.destination(subject, destination.recipient());
+        if (found == null
+                || (!destination.queueGroup().isEmpty()
+                        && !router.hasGroupMember(subject, Subject.of(destination.queueGroup())))) {
+            return Destination.Reach.ABSENT;
+        }
+        return router.isWritable(subject, found) ? Destination.Reach.READY : Destination.Reach.CONGESTED;
+    }
+
+    @Override
+    public void send(long member, Destination destination, OutgoingMessage message) {
+        outboxOf(member).add(destination, message);
+    }
+
+    @Override
+    public void send(long member, Destination destination, Status status) {
+        outboxOf(member).add(destination, status);
+    }
+
+    @Override
+    public void schedule(long member) {
+        scheduled.add(member);
+    }
+
+    @Override
+    public void armTimer(long member, long nanos) {
+        if (nanos < timers.of(member)) {
+            timers.set(member, nanos);
+        }
+    }
+
+    @Override
+    public void cancel(long member) {
+        timers.remove(member);
+        scheduled.remove(member);
+        loading.remove(member);
+        loader.cancel(member);
+    }
+
+    /** A failure is reported by the leader's thread, as for any message that cannot be read. */
+    @Override
+    public void scan(ScanRequest request, Consumer<ScanResult> onResult) {
+        loader.threads().execute(() -> {
+            try {
+                ScanResult result = ports.streams()
+                        .readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content));
+                if (result != null) {
+                    leader.mailbox.post(() -> onResult.accept(result));
+                }
+            } catch (RuntimeException e) {
+                leader.mailbox.post(() -> {
+                    throw e;
+                });
+            }
+        });
+    }
+
+    @Override
+    public long lastInMemory(long channelId, long first, long last) {
+        return reader.lastInMemory(channelId, first, last);
+    }
+
+    @Override
+    public void load(long member, long channelId, long first, long last) {
+        loading.add(member);
+        loader.load(member, channelId, first, last);
+    }
+
+    private void onLoaded(long member) {
+        if (loading.remove(member)) {
+            schedule(member);
+        }
+    }
+
+    @Override
+    public void read(long channelId, long first, long last, RecordVisitor visitor) {
+        reader.read(channelId, first, last, new MessageReader.ReferenceSink() {
+            @Override
+            public void onMessage(long sequence, long timestampNanos, ByteString record) {
+                visitor.onRecord(sequence, timestampNanos, record, null);
+            }
+
+            @Override
+            public void onLargeMessage(long sequence, long timestampNanos, LargeRecord record) {
+                visitor.onRecord(sequence, timestampNanos, record.reply(), record);
+            }
+        });
+    }
+
+    @Override
+    public void propose(DeleteConsumerProto command) {
+        leader.propose.accept(
+                CommandProto.newBuilder().setDeleteConsumer(command).build());
+    }
+
+    @Override
+    public void publish(String account, Advisory advisory) {
+        ports.advisories().accept(account, advisory);
+    }
+}

@@ -1,0 +1,33 @@
+package io.stanchion.raftsm.command;
+
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ConsumerCommandReply;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.raftsm.command.apply.ApplyContext;
+import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.consumer.JetStreamMember;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.stream.Stream;
+
+/** Deletes a JetStream consumer, at the request of a client or because the leader has found it inactive. */
+public record DeleteConsumer(DeleteConsumerProto proto) implements Command {
+    @Override
+    public Outcome apply(ApplyContext context, MachineState state) {
+        Stream stream = state.streams().get(proto.getAccount(), proto.getStream());
+        if (stream == null) {
+            return PutConsumer.refused(JetStreamError.STREAM_NOT_FOUND.toProto());
+        }
+        JetStreamMembers members = JetStreamMembers.of(state, stream);
+        JetStreamMember known = members.get(proto.getName());
+        if (known == null
+                || !context.isOfTerm(proto.getTerm())
+                || (proto.getConsumer() != 0 && proto.getConsumer() != known.id())) {
+            return PutConsumer.refused(JetStreamError.CONSUMER_NOT_FOUND.toProto());
+        }
+        EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
+        members.delete(known, out);
+        return Outcome.of(PutConsumer.reply(ConsumerCommandReply.newBuilder()), out);
+    }
+}

@@ -1,0 +1,102 @@
+package io.stanchion.raftsm.command;
+
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.ConsumerCommandReply;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.JetStreamMemberRecord;
+import io.stanchion.proto.jetstream.PutConsumerProto;
+import io.stanchion.raftsm.command.apply.ApplyContext;
+import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.consumer.ConsumerRules;
+import io.stanchion.raftsm.model.consumer.JetStreamMember;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.stream.Stream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Creates a JetStream consumer, or updates the one that has this name. Repeating the same configuration succeeds. */
+public record PutConsumer(PutConsumerProto proto) implements Command {
+    public static String check(PutConsumerProto proto) {
+        boolean areFiltersValid =
+                JetStreamMemberState.filtersOf(proto.getConfig()).stream().noneMatch(String::isEmpty);
+        return proto.getName().isEmpty() || !areFiltersValid
+                ? "a consumer without a name, or with an empty filter"
+                : "";
+    }
+
+    @Override
+    public Outcome apply(ApplyContext context, MachineState state) {
+        Stream stream = state.streams().get(proto.getAccount(), proto.getStream());
+        if (stream == null) {
+            return refused(JetStreamError.STREAM_NOT_FOUND.toProto());
+        }
+        JetStreamMembers members = JetStreamMembers.of(state, stream);
+        ConsumerRules rules = new ConsumerRules(stream, state.settings().jetStream(), members.all());
+        ConsumerConfig config = rules.withDefaults(proto.getConfig());
+        JetStreamMember known = members.get(proto.getName());
+        if (known != null && known.config().equals(config)) {
+            return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
+        }
+        ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
+        if (error != null) {
+            return refused(error);
+        } else if (known != null && mayBeBound(known.config(), config)) {
+            return Outcome.refused(reply(ConsumerCommandReply.newBuilder()
+                    .setError(JetStreamError.CONSUMER_NAME_IN_USE.toProto())
+                    .setDeliverSubject(known.config().getDeliverSubject())
+                    .setDeliverGroup(known.config().getDeliverGroup())));
+        }
+        JetStreamMemberRecord wanted = JetStreamMemberRecord.newBuilder()
+                .setName(proto.getName())
+                .setConfig(config)
+                .setRequester(proto.getRequester())
+                .setSource(proto.getSource())
+                .build();
+        Refusal noMemory = members.memoryRefusal(wanted);
+        if (noMemory != null) {
+            return Outcome.refused(noMemory);
+        }
+        EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
+        if (known == null) {
+            members.create(wanted, out);
+        } else {
+            members.update(known, wanted, out);
+        }
+        return Outcome.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
+    }
+
+    private @Nullable ApiError checkNew(ConsumerRules rules, ConsumerConfig config) {
+        if (proto.getAction() == PutConsumerProto.Action.UPDATE) {
+            return JetStreamError.CONSUMER_DOES_NOT_EXIST.toProto();
+        }
+        return rules.isFull() ? JetStreamError.TOO_MANY_CONSUMERS.toProto() : rules.check(proto.getName(), config);
+    }
+
+    private @Nullable ApiError checkUpdate(ConsumerRules rules, ConsumerConfig present, ConsumerConfig config) {
+        if (proto.getAction() == PutConsumerProto.Action.CREATE) {
+            return JetStreamError.CONSUMER_EXISTS.toProto();
+        }
+        ApiError error = rules.check(proto.getName(), config);
+        return error != null ? error : ConsumerRules.checkUpdate(present, config);
+    }
+
+    /** Apply does not know the subscribers, so the gateway must have looked for those of the present deliver subject. */
+    private boolean mayBeBound(ConsumerConfig present, ConsumerConfig config) {
+        String subject = present.getDeliverSubject();
+        return !subject.equals(config.getDeliverSubject()) && !subject.equals(proto.getUnboundSubject());
+    }
+
+    static Outcome refused(ApiError error) {
+        return Outcome.refused(reply(ConsumerCommandReply.newBuilder().setError(error)));
+    }
+
+    static ReplyProto reply(ConsumerCommandReply.Builder reply) {
+        return ReplyProto.newBuilder().setConsumer(reply).build();
+    }
+}

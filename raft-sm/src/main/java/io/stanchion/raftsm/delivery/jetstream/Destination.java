@@ -1,0 +1,18 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.Recipient;
+
+/**
+ * Where messages and statuses go: the reply subject of a pull, or the deliver subject of a push consumer.
+ *
+ * @param queueGroup whose members must listen; empty if any subscriber will do
+ */
+public record Destination(String account, ByteString subject, String queueGroup, Recipient recipient) {
+    /** Whether messages can be sent to a destination at this moment. */
+    public enum Reach {
+        ABSENT,
+        CONGESTED,
+        READY
+    }
+}

@@ -1,0 +1,203 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import static java.util.Objects.requireNonNull;
+
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.ListQuery;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.raftsm.delivery.Dispatchers;
+import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.StreamChange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The JetStream members of all consumers, for one term. It finds them by name for the requests of clients, and passes on what the log has
+ * applied. It may be used when the {@link Dispatchers} have begun. Owned by the leader's thread.
+ */
+public final class JetStreamConsumers {
+    private static final ConsumerReply NO_RESPONDERS =
+            ConsumerReply.newBuilder().setNoResponders(true).build();
+
+    /** A page of a list ends after this many bytes of configurations. */
+    private static final int PAGE_BYTES_MAX = 512 * 1024;
+
+    private final Dispatchers dispatchers;
+    private final long term;
+    private final LongSupplier logNanos;
+    private final JetStreamSink sink;
+    private final Map<Long, JetStreamDemand> byId = new HashMap<>();
+
+    /** The members of each stream by name. Both maps have the same values, and none is empty. */
+    private final Map<StreamName, NavigableMap<String, JetStreamDemand>> byStream = new HashMap<>();
+
+    private final Map<Long, NavigableMap<String, JetStreamDemand>> byChannel = new HashMap<>();
+    private long deliveredUntilNanos;
+
+    private record StreamName(String account, String name) {}
+
+    /** @param logNanos the log's clock */
+    public JetStreamConsumers(Dispatchers dispatchers, long term, LongSupplier logNanos, JetStreamSink sink) {
+        this.dispatchers = dispatchers;
+        this.term = term;
+        this.logNanos = logNanos;
+        this.sink = sink;
+    }
+
+    // Effects of applied entries
+
+    /** @param earlierLeaderNanos when an earlier leader was last known to be active */
+    public void begin(long earlierLeaderNanos) {
+        deliveredUntilNanos = earlierLeaderNanos;
+    }
+
+    /** @param isCreated whether the consumer is new, and not only new to this leader */
+    public void onMember(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
+        JetStreamDemand known = byId.get(state.id());
+        if (known != null) {
+            known.configure(state);
+            return;
+        }
+        OnDemandMember member = new OnDemandMember(dispatchers, consumer, state.id(), state.pending());
+        JetStreamDemand demand = new JetStreamDemand(member, state, isCreated, term, logNanos, sink);
+        NavigableMap<String, JetStreamDemand> ofStream =
+                byChannel.computeIfAbsent(consumer.channelId(), id -> new TreeMap<>());
+        ofStream.put(state.record().getName(), demand);
+        byStream.put(new StreamName(state.account(), state.stream()), ofStream);
+        byId.put(state.id(), demand);
+        demand.start(deliveredUntilNanos);
+    }
+
+    public void onMemberLeft(long member) {
+        JetStreamDemand gone = byId.remove(member);
+        if (gone == null) {
+            return;
+        }
+        NavigableMap<String, JetStreamDemand> ofStream = requireNonNull(byChannel.get(gone.channelId()));
+        ofStream.remove(gone.state().record().getName());
+        if (ofStream.isEmpty()) {
+            byChannel.remove(gone.channelId());
+            byStream.remove(new StreamName(gone.state().account(), gone.state().stream()));
+        }
+        gone.close();
+    }
+
+    public void onStreamChanged(StreamChange change) {
+        byChannel
+                .getOrDefault(change.channelId(), Collections.emptyNavigableMap())
+                .values()
+                .forEach(demand -> demand.onStreamChanged(change));
+        dispatchers.onMessages(change.channelId(), change.first(), change.last());
+    }
+
+    // Calls that the sink was asked for
+
+    /** Lets a member send its next messages. */
+    public void serve(long member) {
+        JetStreamDemand demand = byId.get(member);
+        if (demand != null) {
+            demand.serve();
+        }
+    }
+
+    public void onTimer(long member) {
+        JetStreamDemand demand = byId.get(member);
+        if (demand != null) {
+            demand.onTimer();
+        }
+    }
+
+    // Clients
+
+    /**
+     * Handles what the clients of a gateway have sent.
+     *
+     * @param onReply called once: at the end of a pull, and otherwise at once. The reply to acks must wait until the next report is in the log
+     */
+    public void onRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
+        JetStreamDemand demand = of(account, request.getStream()).get(request.getConsumer());
+        boolean hasAcks = request.getAckedCount() > 0 || request.getAcksCount() > 0;
+        if (demand == null || (hasAcks && !demand.hasAcks())) {
+            onReply.accept(NO_RESPONDERS);
+            return;
+        } else if (request.hasPull()) {
+            demand.pull(request.getPull(), () -> onReply.accept(ConsumerReply.getDefaultInstance()));
+            return;
+        }
+        long until = 0;
+        if (hasAcks && SequenceRanges.checkPairs(request.getAckedList()).isEmpty()) {
+            until = demand.acknowledge(SequenceRanges.fromPairs(request.getAckedList()), request.getAcksList());
+        }
+        if (!request.getFlowControl().isEmpty()) {
+            demand.onFlowControl(request.getFlowControl());
+        }
+        onReply.accept(ConsumerReply.newBuilder().setDeliveredUntil(until).build());
+    }
+
+    /** Answers a query for one consumer, or for a page of consumers. A stream that does not exist has no consumers. */
+    public void query(String account, Query query, Consumer<QueryReply> onReply) {
+        NavigableMap<String, JetStreamDemand> ofStream = of(account, query.getStream());
+        if (query.hasConsumerInfo()) {
+            JetStreamDemand demand = ofStream.get(query.getConsumerInfo().getName());
+            if (demand == null) {
+                onReply.accept(QueryReply.newBuilder()
+                        .setError(JetStreamError.CONSUMER_NOT_FOUND.toProto())
+                        .build());
+            } else {
+                collect(List.of(demand), query.getConsumerInfo().getAsCreated(), QueryReply.newBuilder(), onReply);
+            }
+            return;
+        }
+        ListQuery list = query.getConsumers();
+        QueryReply.Builder reply = QueryReply.newBuilder().setTotal(ofStream.size());
+        List<JetStreamDemand> page = new ArrayList<>();
+        long bytes = 0;
+        Iterator<JetStreamDemand> rest = ofStream.values().stream()
+                .skip(Integer.toUnsignedLong(list.getOffset()))
+                .iterator();
+        while (rest.hasNext() && page.size() < list.getLimit() && bytes < PAGE_BYTES_MAX) {
+            page.add(rest.next());
+            bytes += list.getNamesOnly()
+                    ? 0
+                    : page.get(page.size() - 1).state().config().getSerializedSize();
+        }
+        if (list.getNamesOnly() || page.isEmpty()) {
+            page.forEach(demand -> reply.addNames(demand.state().record().getName()));
+            onReply.accept(reply.build());
+        } else {
+            collect(page, false, reply, onReply);
+        }
+    }
+
+    private static void collect(
+            List<JetStreamDemand> page, boolean isAsCreated, QueryReply.Builder reply, Consumer<QueryReply> onReply) {
+        TreeMap<String, ConsumerInfo> infos = new TreeMap<>();
+        for (JetStreamDemand demand : page) {
+            demand.query(isAsCreated, info -> {
+                infos.put(info.getName(), info);
+                if (infos.size() == page.size()) {
+                    onReply.accept(reply.addAllConsumers(infos.values()).build());
+                }
+            });
+        }
+    }
+
+    private NavigableMap<String, JetStreamDemand> of(String account, String stream) {
+        return byStream.getOrDefault(new StreamName(account, stream), Collections.emptyNavigableMap());
+    }
+}

@@ -1,0 +1,443 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import io.stanchion.proto.Recipient;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.command.ConsumerProgress;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.proto.jetstream.PullRequest;
+import io.stanchion.proto.jetstream.SequenceInfo;
+import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.MessageSet;
+import io.stanchion.raftsm.delivery.state.StreamChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The leader's state of one JetStream consumer. It takes the requests of its clients, and decides when it needs a turn. Owned by the leader's thread. */
+final class JetStreamDemand implements OnDemandMember.Demand {
+    /** The next leader flags as many messages as are reserved. A consumer that is faster gets a larger reservation from its rate. */
+    private static final long RESERVED_FOR_DEMAND_MAX = 4_096;
+
+    private static final long DELETE_RETRY_NANOS = 1_000_000_000L;
+
+    private final OnDemandMember member;
+    private final JetStreamSink sink;
+    private final LongSupplier logNanos;
+    private final long term;
+    private final Advisories advisories;
+    private final MatchCursor cursor;
+    private final ConsumerSequences sequences;
+    private final Redeliveries redeliveries;
+    private final Acknowledgements acks;
+    private final Receivers receivers;
+    private final Pacer pacer;
+    private final MessageSender sender;
+    private JetStreamMemberState state;
+
+    /** Queries that wait for the count of the cursor. */
+    private final List<Runnable> awaitingCount = new ArrayList<>(0);
+
+    /** The information before the first delivery; null until it is known, and under a later leader. */
+    private @Nullable ConsumerInfo asCreated;
+
+    private boolean isNew;
+    private long acknowledgedNanos;
+
+    /** When the consumer was last in use, for its {@code inactive_threshold}. */
+    private long activeNanos;
+
+    private long deleteRetryNanos;
+
+    JetStreamDemand(
+            OnDemandMember member,
+            JetStreamMemberState state,
+            boolean isCreated,
+            long term,
+            LongSupplier logNanos,
+            JetStreamSink sink) {
+        this.member = member;
+        this.state = state.withoutPending();
+        this.term = term;
+        this.logNanos = logNanos;
+        this.sink = sink;
+        isNew = isCreated;
+        advisories = new Advisories(sink, state);
+        cursor = new MatchCursor(member, state, sink, this::onScanned);
+        sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
+        redeliveries = new Redeliveries(member, state, advisories, term);
+        acks = new Acknowledgements(member, state.config(), redeliveries, sequences, advisories);
+        Supplier<Status> heartbeat = () -> Status.heartbeat(sequences.last(), member.position());
+        receivers = state.config().getDeliverSubject().isEmpty()
+                ? new WaitingPulls(member.id(), sink, heartbeat)
+                : new PushBinding(state, sink, heartbeat);
+        pacer = new Pacer(state);
+        sender = new MessageSender(
+                member,
+                state,
+                sink,
+                new MessageSender.Parts(cursor, sequences, redeliveries, acks, receivers, pacer),
+                isCreated);
+        acknowledgedNanos = state.record().getProgress().getAcknowledgedNanos();
+        activeNanos = logNanos.getAsLong();
+    }
+
+    JetStreamMemberState state() {
+        return state;
+    }
+
+    long channelId() {
+        return member.channelId();
+    }
+
+    // The log
+
+    /** @param deliveredUntilNanos when an earlier leader was last known to be active */
+    void start(long deliveredUntilNanos) {
+        member.serve(this);
+        if (isNew) {
+            advisories.publish(Advisory.Kind.CONSUMER_CREATED);
+            cursor.requireCount();
+        }
+        dropBelow(member.firstStored());
+        redeliveries.repeatDeliveriesSince(deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS);
+        onTimer();
+    }
+
+    void configure(JetStreamMemberState changed) {
+        ConsumerConfig former = state.config();
+        ConsumerConfig config = changed.config();
+        state = changed.withoutPending();
+        redeliveries.configure(config);
+        acks.configure(config);
+        pacer.configure(config);
+        sender.configure(config);
+        List<String> filters = JetStreamMemberState.filtersOf(config);
+        if (!filters.equals(JetStreamMemberState.filtersOf(former))) {
+            cursor.setFilter(SubjectFilter.of(filters));
+        }
+        if (receivers instanceof PushBinding push) {
+            push.configure(changed);
+        }
+        if (!config.getDeliverSubject().equals(former.getDeliverSubject())) {
+            redeliveries.repeatDeliveriesSince(Long.MIN_VALUE);
+        }
+        activeNanos = logNanos.getAsLong();
+        onTimer();
+    }
+
+    /** Called before the dispatcher learns of the change. */
+    void onStreamChanged(StreamChange change) {
+        cursor.onChange(change);
+        if (!member.pending().isEmpty()) {
+            change.removed().forEach(removed -> drop(removed, change.cause()));
+        }
+        dropBelow(change.first());
+    }
+
+    private void drop(MessageSet removed, StreamChange.Cause cause) {
+        if (!member.pending().hasAny(removed.first(), removed.last())) {
+            return;
+        }
+        SequenceRanges deleted = removed.ranges(SubjectFilter.ALL, removed.first(), removed.last());
+        if (cause == StreamChange.Cause.LIMITS || cause == StreamChange.Cause.DELETE) {
+            List<Range> pending = new ArrayList<>();
+            for (int i = 0; i < deleted.ranges(); i++) {
+                pending.addAll(member.pending().within(deleted.first(i), deleted.last(i)));
+            }
+            advisories.onDeleted(
+                    pending,
+                    cause == StreamChange.Cause.LIMITS
+                            ? "Message deleted by stream limits"
+                            : "Unacknowledged message was deleted",
+                    sequences);
+        }
+        drop(deleted);
+    }
+
+    /** Without memory for the gaps, a deleted message stays pending until it is due. */
+    private void drop(SequenceRanges deleted) {
+        if (member.pending().settle(deleted, member.rangeLimits()::maySplit) > 0) {
+            member.markChanged();
+        }
+    }
+
+    private void dropBelow(long firstStored) {
+        if (member.pending().dropBelow(firstStored)) {
+            member.markChanged();
+        }
+        redeliveries.exhausted().dropBelow(firstStored);
+    }
+
+    private void onScanned(SequenceRanges gone) {
+        drop(gone);
+        if (isNew && cursor.isCounted()) {
+            isNew = false;
+            if (cursor.beforeSelection() > member.position()) {
+                acks.add(member.position() + 1, cursor.beforeSelection());
+                member.advance(cursor.beforeSelection());
+            }
+            asCreated = info();
+        }
+        sink.armTimer(member.id(), 0); // not at once: the dispatcher may not know the latest change yet
+    }
+
+    /** The consumer was deleted. */
+    void close() {
+        cursor.close();
+        receivers.close();
+        awaitingCount.forEach(Runnable::run);
+        advisories.publish(Advisory.Kind.CONSUMER_DELETED);
+        member.leave();
+        sink.cancel(member.id());
+    }
+
+    // Clients
+
+    boolean hasAcks() {
+        return sender.hasAcks();
+    }
+
+    /** Returns the sequence up to which the acks have taken effect. */
+    long acknowledge(SequenceRanges acked, List<ConsumerAck> others) {
+        long now = logNanos.getAsLong();
+        if (member.inferDelivered(Acknowledgements.lastOf(acked, others))) {
+            cursor.verifyPending();
+        }
+        long until = acks.apply(acked, others, now);
+        acknowledgedNanos = now;
+        activeNanos = receivers instanceof WaitingPulls ? now : activeNanos;
+        member.markChanged();
+        member.onServed();
+        return until;
+    }
+
+    void onFlowControl(String token) {
+        if (receivers instanceof PushBinding push) {
+            push.onFlowControl(token, logNanos.getAsLong());
+            onChanged();
+        }
+    }
+
+    /** @param onEnded called once, when the request has ended in any way */
+    void pull(PullRequest request, Runnable onEnded) {
+        long now = logNanos.getAsLong();
+        Destination inbox =
+                new Destination(state.account(), request.getInbox(), "", Recipient.ofJetStream(request.getRequester()));
+        Status refusal = Status.PUSH_BASED;
+        if (receivers instanceof WaitingPulls pulls) {
+            activeNanos = now;
+            refusal = Status.ofExceededLimit(request, state.config());
+            refusal = refusal != null || !request.getNoWait() ? refusal : refusalOfNoWait(request);
+            if (refusal == null && pulls.hasRoom(state.config().getMaxWaiting(), now)) {
+                pulls.add(inbox, request, onEnded, now);
+                onChanged();
+                return;
+            } else if (refusal == null && request.getIdleHeartbeatNanos() <= 0) {
+                refusal = Status.TOO_MANY_WAITING; // a client with heartbeats notices the silence, and does not ask
+                // again at once
+            }
+        }
+        if (refusal != null) {
+            sink.send(member.id(), inbox, refusal);
+        }
+        onEnded.run();
+    }
+
+    private @Nullable Status refusalOfNoWait(PullRequest request) {
+        if (!cursor.isCounted() || redeliveries.firstDue() != null) {
+            return null;
+        } else if (cursor.count() == 0) {
+            return request.getExpiresNanos() > 0 ? null : Status.NO_MESSAGES;
+        }
+        return receivers.demand() >= cursor.count() ? Status.REQUESTS_PENDING : null;
+    }
+
+    /** Passes the information about the consumer to the caller, as soon as {@code num_pending} is known. */
+    void query(boolean isAsCreated, Consumer<ConsumerInfo> onInfo) {
+        awaitingCount.add(() -> onInfo.accept(isAsCreated && asCreated != null ? asCreated : info()));
+        onChanged();
+    }
+
+    private ConsumerInfo info() {
+        PendingMessages pending = member.pending();
+        ConsumerInfo.Builder info = ConsumerInfo.newBuilder()
+                .setStream(state.stream())
+                .setName(state.record().getName())
+                .setCreatedNanos(state.record().getCreatedNanos())
+                .setConfig(state.config())
+                .setDelivered(SequenceInfo.newBuilder()
+                        .setConsumerSeq(sequences.last())
+                        .setStreamSeq(member.position())
+                        .setLastActiveNanos(sender.deliveredNanos()))
+                .setAckFloor(SequenceInfo.newBuilder()
+                        .setConsumerSeq(sequences.floor(pending))
+                        .setStreamSeq(Math.min(member.position(), pending.first() - 1))
+                        .setLastActiveNanos(acknowledgedNanos))
+                .setNumAckPending(pending.size())
+                .setNumRedelivered(member.index().redeliveredMessages())
+                .setNumPending(cursor.count());
+        receivers.addTo(info, touch());
+        return info.build();
+    }
+
+    // Turns and timers
+
+    /** Returns the present time, and records it if the consumer has been in use until now. */
+    private long touch() {
+        long now = logNanos.getAsLong();
+        if (receivers.isActive()
+                || (receivers instanceof WaitingPulls && redeliveries.nextDeadline() != Long.MAX_VALUE)) {
+            activeNanos = now;
+        }
+        return now;
+    }
+
+    void serve() {
+        long now = touch();
+        cursor.follow();
+        if (cursor.isCounted()) {
+            sender.takeTurn(now);
+        }
+        member.onServed();
+    }
+
+    void onTimer() {
+        long now = touch();
+        redeliveries.expire(now);
+        if (now >= receivers.nextTimer()) {
+            receivers.onTimer(now);
+        }
+        if (now >= inactiveNanos() && !receivers.isActive()) {
+            deleteRetryNanos = now + DELETE_RETRY_NANOS;
+            sink.propose(DeleteConsumerProto.newBuilder()
+                    .setAccount(state.account())
+                    .setStream(state.stream())
+                    .setName(state.record().getName())
+                    .setConsumer(member.id())
+                    .setTerm(term)
+                    .build());
+        }
+        onChanged();
+    }
+
+    /** When the consumer is deleted unless a client uses it. */
+    private long inactiveNanos() {
+        long threshold = JetStreamMemberState.duration(state.config().getInactiveThresholdNanos());
+        return threshold == 0 ? Long.MAX_VALUE : Math.max(activeNanos + threshold, deleteRetryNanos);
+    }
+
+    @Override
+    public void onChanged() {
+        cursor.follow();
+        if (!awaitingCount.isEmpty()) {
+            answerQueries();
+        }
+        long now = touch();
+        boolean isPaced = pacer.waitUntilNanos() > now;
+        if (receivers.mayBeReady() && !isPaced) {
+            prepareTurn();
+        }
+        long timer = Math.min(redeliveries.nextDeadline(), receivers.nextTimer());
+        timer = Math.min(timer, isPaced ? pacer.waitUntilNanos() : Long.MAX_VALUE);
+        sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
+    }
+
+    private void answerQueries() {
+        cursor.requireCount();
+        if (cursor.isCounted()) {
+            List<Runnable> queries = List.copyOf(awaitingCount);
+            awaitingCount.clear();
+            queries.forEach(Runnable::run);
+        }
+    }
+
+    private void prepareTurn() {
+        cursor.requireMatches();
+        if (!cursor.isCounted()) {
+            return;
+        }
+        if (cursor.count() == 0 && redeliveries.firstDue() == null) {
+            receivers.onDrained();
+        }
+        boolean hasMessages = sender.nextDue() != null || sender.hasNew();
+        if (hasMessages && sequences.available() > 0) {
+            sink.schedule(member.id());
+        } else if (hasMessages) {
+            sequences.reservation().markBlocked();
+            member.markUrgent();
+        } else if (sequences.available() < Math.min(1, credit())) {
+            member.markChanged(); // so that the next message need not wait for the log
+        }
+    }
+
+    @Override
+    public long credit() {
+        return receivers.mayBeReady() ? Math.min(receivers.demand(), sender.window()) : 0;
+    }
+
+    @Override
+    public void takeOver(Range range) {
+        int earlier = Math.max(0, range.redeliveries() - 1); // the dispatcher has counted the next delivery already
+        member.pending()
+                .add(new Range(
+                        range.first(),
+                        range.last(),
+                        range.gaps(),
+                        Redeliveries.DUE,
+                        earlier,
+                        range.failures(),
+                        0,
+                        false));
+        onChanged();
+    }
+
+    // Reports
+
+    @Override
+    public void addTo(ConsumerProgress.Builder report) {
+        long wanted = JetStreamMemberState.RESERVED_WITHOUT_ACKS;
+        if (hasAcks()) {
+            // Each pending message makes room for a new one, or is redelivered.
+            long room = sender.window() + member.pending().size();
+            wanted = Math.min(RESERVED_FOR_DEMAND_MAX, Math.min(receivers.demand(), room));
+        }
+        report.setJetStream(JetStreamProgress.newBuilder()
+                .setConsumerSeq(sequences.last())
+                .setReservedConsumerSeq(sequences.reservation().next(sequences.last(), wanted))
+                .setFloorConsumerSeq(sequences.floor(member.pending()))
+                .setMaybeDelivered(sender.maybeDelivered())
+                .setDeliveredNanos(sender.deliveredNanos())
+                .setAcknowledgedNanos(acknowledgedNanos)
+                .addAllExhausted(
+                        SequenceRanges.covering(redeliveries.exhausted().ranges())
+                                .toPairs())
+                .addAllAcknowledged(acks.takeUnreported()));
+    }
+
+    @Override
+    public void onReported(ConsumerProgress report) {
+        sequences.reservation().extendTo(report.getJetStream().getReservedConsumerSeq());
+    }
+
+    @Override
+    public void onReportLost(ConsumerProgress report) {
+        acks.onReportLost(report.getJetStream());
+    }
+
+    @Override
+    public boolean isOverReserved() {
+        return sequences.reservation().isOverReserved();
+    }
+}

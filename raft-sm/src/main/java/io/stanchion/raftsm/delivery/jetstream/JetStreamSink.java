@@ -1,0 +1,51 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The leader's side of {@link JetStreamConsumers}, which calls it on its owner's thread. No call waits for the disk or the network. */
+public interface JetStreamSink {
+    Destination.Reach reach(Destination destination);
+
+    /** Sends a message. All that one member sends arrives in the order of the calls. */
+    void send(long member, Destination destination, OutgoingMessage message);
+
+    void send(long member, Destination destination, Status status);
+
+    /** Asks for a call of {@link JetStreamConsumers#serve}, when the leader may deliver and the member's earlier messages are sent. */
+    void schedule(long member);
+
+    /** Asks for a call of {@link JetStreamConsumers#onTimer} at a time of the log's clock. An earlier time that is set stays in force. */
+    void armTimer(long member, long nanos);
+
+    /** Drops the timer and the turn of a member that is gone. */
+    void cancel(long member);
+
+    /** Runs a scan on another thread. The result arrives later on the owner's thread, unless the stream is gone. */
+    void scan(ScanRequest request, Consumer<ScanResult> onResult);
+
+    /** How far {@code first..last} can be read without the disk; {@code first - 1} if not at all. */
+    long lastInMemory(long channelId, long first, long last);
+
+    /** Loads the beginning of {@code first..last} into memory on another thread. The member has no turn until then, and one afterwards. */
+    void load(long member, long channelId, long first, long last);
+
+    /** Reads {@code first..last} in order. Deleted messages may be left out. */
+    void read(long channelId, long first, long last, RecordVisitor visitor);
+
+    /** Proposes to delete an inactive consumer. */
+    void propose(DeleteConsumerProto command);
+
+    void publish(String account, Advisory advisory);
+
+    /** Receives stored messages. */
+    @FunctionalInterface
+    interface RecordVisitor {
+        /** @param large has the data instead of the record; null for an ordinary message */
+        void onRecord(long sequence, long timestampNanos, ByteString record, @Nullable LargeRecord large);
+    }
+}

@@ -1,0 +1,265 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the next messages of a JetStream member, and sends them to its clients: about one page in each turn, redeliveries first. It reads
+ * only what is in memory. Owned by the leader's thread.
+ */
+final class MessageSender implements JetStreamSink.RecordVisitor {
+    private static final int TURN_BYTES = 128 * 1024;
+    private static final int TURN_READS_MAX = 64;
+
+    /** One read covers at most this many sequences, and one load from the disk this many times more. */
+    private static final int READ_SEQUENCES_MAX = 1_024;
+
+    private static final int READS_PER_LOAD = 16;
+
+    private final OnDemandMember member;
+    private final JetStreamSink sink;
+    private final Parts parts;
+    private final OutgoingMessage message;
+    private ConsumerConfig config;
+
+    /** How many of the next messages an earlier leader may have delivered. */
+    private long maybeDelivered;
+
+    private long deliveredNanos;
+
+    /** Whether the last turn ended with a load. The next read happens in any case, so that a small cache cannot stop the consumer. */
+    private boolean isLoaded;
+
+    private int averageBytes = TURN_BYTES / 16;
+
+    // The state of one turn.
+    private long nowNanos;
+    private int bytesLeft;
+    private boolean isStopped;
+
+    // The state of one read.
+    private Span wanted = Span.of(0, 0);
+    private @Nullable Range due;
+    private final PendingMessages redelivered = new PendingMessages();
+    private long lastDone;
+    private int deliveries;
+    private long following;
+
+    /** The collaborators of one member. */
+    record Parts(
+            MatchCursor cursor,
+            ConsumerSequences sequences,
+            Redeliveries redeliveries,
+            Acknowledgements acks,
+            Receivers receivers,
+            Pacer pacer) {}
+
+    MessageSender(
+            OnDemandMember member, JetStreamMemberState state, JetStreamSink sink, Parts parts, boolean isCreated) {
+        this.member = member;
+        this.sink = sink;
+        this.parts = parts;
+        config = state.config();
+        message = new OutgoingMessage(state.stream(), state.record().getName());
+        JetStreamProgress reported = state.record().getProgress();
+        deliveredNanos = reported.getDeliveredNanos();
+        if (!isCreated && hasAcks()) {
+            maybeDelivered = Math.max(
+                    reported.getMaybeDelivered(), reported.getReservedConsumerSeq() - reported.getConsumerSeq());
+            member.markMaybeDeliveredUntil(maybeDelivered > 0 ? state.deliverableUntil() : 0);
+        }
+    }
+
+    void configure(ConsumerConfig changed) {
+        config = changed;
+    }
+
+    boolean hasAcks() {
+        return config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE;
+    }
+
+    long deliveredNanos() {
+        return deliveredNanos;
+    }
+
+    long maybeDelivered() {
+        return member.position() < member.maybeDeliveredUntil() ? maybeDelivered : 0;
+    }
+
+    /** How many new messages {@code max_ack_pending} and the memory allow. */
+    long window() {
+        if (!hasAcks()) {
+            return Integer.MAX_VALUE;
+        } else if (member.rangeLimits().available() <= 0) {
+            return 0;
+        }
+        return config.getMaxAckPending() > 0
+                ? Math.max(0, config.getMaxAckPending() - member.pending().size())
+                : Integer.MAX_VALUE;
+    }
+
+    /** The next messages to redeliver. A part of a range may need memory, which it gets anyway if no delivery is outstanding. */
+    @Nullable
+    Range nextDue() {
+        Range first = parts.redeliveries.firstDue();
+        return first == null || member.rangeLimits().maySplit() || parts.redeliveries.nextDeadline() == Long.MAX_VALUE
+                ? first
+                : null;
+    }
+
+    /** Whether a new message is known, and may be delivered. */
+    boolean hasNew() {
+        return parts.cursor.matches().first() <= member.lastDeliverable() && window() > 0;
+    }
+
+    void takeTurn(long turnNanos) {
+        nowNanos = turnNanos;
+        bytesLeft = TURN_BYTES;
+        long available = Math.min(parts.cursor.count(), window())
+                + (nextDue() == null ? 0 : member.pending().size());
+        isStopped = !parts.receivers.begin(Math.min(available, parts.receivers.demand()), nowNanos);
+        for (int i = 0; i < TURN_READS_MAX && !isStopped && allowance() > 0; i++) {
+            due = nextDue();
+            if (due != null) {
+                redeliver(due);
+            } else if (hasNew()) {
+                deliverNew();
+            } else {
+                break;
+            }
+        }
+        message.clear();
+    }
+
+    /** About how many more messages this turn can send. */
+    private long allowance() {
+        long byBytes = bytesLeft <= 0 ? 0 : bytesLeft / averageBytes + 1;
+        return Math.min(byBytes, Math.min(parts.receivers.demand(), parts.sequences.available()));
+    }
+
+    private void redeliver(Range range) {
+        wanted = range.span().take(range.first(), Math.min(allowance(), READ_SEQUENCES_MAX));
+        deliveries = range.redeliveries() + 1;
+        following = parts.cursor.count();
+        read(wanted.first(), wanted.last(), range.last());
+        if (lastDone >= range.first()) {
+            member.pending().remove(range.first(), lastDone); // the others are deleted, or do not match
+            redelivered.takeAll().forEach(member.pending()::add);
+            member.markChanged();
+        }
+    }
+
+    private void deliverNew() {
+        PendingMessages matches = parts.cursor.matches();
+        long first = matches.first();
+        boolean isFlagged = maybeDelivered > 0 && first <= member.maybeDeliveredUntil();
+        long count = Math.min(Math.min(allowance(), window()), isFlagged ? maybeDelivered : Long.MAX_VALUE);
+        long end = Math.min(member.lastDeliverable(), isFlagged ? member.maybeDeliveredUntil() : Long.MAX_VALUE);
+        long last = first;
+        int rangesLeft = hasAcks() ? member.rangeLimits().available() : Integer.MAX_VALUE;
+        for (Range range : matches.within(first, Math.min(end, first + READ_SEQUENCES_MAX - 1))) {
+            if (count > 0 && rangesLeft-- > 0) {
+                last = range.take(range.first(), count).last();
+                count -= range.size();
+            }
+        }
+        wanted = Span.of(0, 0);
+        deliveries = isFlagged ? 1 : 0;
+        following = parts.cursor.count();
+        long firstSequence = parts.sequences.last() + 1;
+        Range lastKnown = requireNonNull(matches.atOrAfter(last));
+        read(first, last, Math.min(lastKnown.last(), first + (long) READS_PER_LOAD * READ_SEQUENCES_MAX));
+        if (lastDone >= first) {
+            maybeDelivered -= isFlagged ? parts.sequences.last() + 1 - firstSequence : 0;
+            onFirstDelivery(first, firstSequence);
+        }
+    }
+
+    /** A message that the read has not found stays pending until this thread learns of its deletion. */
+    private void onFirstDelivery(long first, long firstSequence) {
+        if (hasAcks()) {
+            long sequence = firstSequence;
+            for (Range range : parts.cursor.matches().within(first, lastDone)) {
+                member.addDelivered(parts.redeliveries.outstanding(range.span(), deliveries, 0, nowNanos));
+                parts.sequences.onFirstDelivery(range.span(), sequence, member.pending());
+                sequence += range.size();
+            }
+        } else {
+            parts.acks.add(member.position() + 1, lastDone);
+        }
+        member.advance(lastDone);
+        parts.cursor.follow();
+    }
+
+    /** Sends the wanted messages of {@code first..last}, as far as it can, and sets {@link #lastDone}. */
+    private void read(long first, long last, long loadUntil) {
+        lastDone = first - 1;
+        long readable = sink.lastInMemory(member.channelId(), first, last);
+        if (readable < first && !isLoaded) {
+            isLoaded = true;
+            isStopped = true;
+            sink.load(member.id(), member.channelId(), first, loadUntil);
+            return;
+        }
+        isLoaded = false;
+        long end = readable < first ? last : readable;
+        long sequenceBefore = parts.sequences.last();
+        int bytesBefore = bytesLeft;
+        sink.read(member.channelId(), first, end, this);
+        lastDone = isStopped ? lastDone : end;
+        if (parts.sequences.last() > sequenceBefore) {
+            averageBytes = (int) Math.max(1, (bytesBefore - bytesLeft) / (parts.sequences.last() - sequenceBefore));
+            deliveredNanos = nowNanos;
+        }
+    }
+
+    @Override
+    public void onRecord(long sequence, long timestampNanos, ByteString record, @Nullable LargeRecord large) {
+        if (isStopped || !isWanted(sequence)) {
+            return;
+        }
+        message.load(timestampNanos, record, large);
+        if (due != null && ScanRequest.isInferred(due) && !parts.cursor.filter().matches(message.subject())) {
+            return;
+        }
+        if (config.getHeadersOnly()) {
+            message.keepHeadersOnly();
+        }
+        long after = due == null ? Math.max(0, following - 1) : following;
+        message.number(deliveries + 1L, sequence, parts.sequences.last() + 1, after);
+        long paced = due == null ? sequence : Long.MAX_VALUE;
+        isStopped = bytesLeft <= 0
+                || !parts.pacer.allows(paced, timestampNanos, message.size(), nowNanos)
+                || !parts.receivers.trySend(message, nowNanos);
+        if (isStopped) {
+            return;
+        }
+        parts.pacer.onSent(paced, timestampNanos, message.size(), nowNanos);
+        parts.sequences.use();
+        bytesLeft -= message.size();
+        following = after;
+        lastDone = sequence;
+        if (due != null) {
+            redelivered.addAfterSettled(
+                    parts.redeliveries.outstanding(Span.of(sequence, sequence), deliveries, due.failures(), nowNanos));
+        }
+    }
+
+    private boolean isWanted(long sequence) {
+        if (due == null && sequence > wanted.last()) {
+            Range next = parts.cursor.matches().atOrAfter(sequence);
+            wanted = next == null ? wanted : next.span();
+        }
+        return wanted.contains(sequence);
+    }
+}

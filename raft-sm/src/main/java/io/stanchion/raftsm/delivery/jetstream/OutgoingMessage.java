@@ -1,0 +1,147 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.StreamRecords;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The message that a consumer is about to deliver. One object is reused for all its messages, so a receiver copies what it keeps. Owned by
+ * the leader's thread.
+ *
+ * <p>The ack subject is {@code $JS.ACK.<stream>.<consumer>.<deliveries>.<stream sequence>.<consumer sequence>.<time>.<pending>}.
+ */
+public final class OutgoingMessage {
+    private static final ByteString NO_HEADERS = ByteString.copyFromUtf8("NATS/1.0\r\n\r\n");
+    private static final int CRLF_BYTES = 2;
+
+    /** Five numbers with their dots. */
+    private static final int NUMBERS_BYTES_MAX = 5 * 20;
+
+    private final String stream;
+    private final int prefixLength;
+    private final byte[] ackSubject;
+    private int ackSubjectLength;
+
+    /** The digits of a timestamp, which all messages of a run share. */
+    private byte[] time = {'0'};
+
+    private long sequence;
+    private long timestampNanos;
+    private ByteString subject = ByteString.EMPTY;
+    private ByteString headers = ByteString.EMPTY;
+    private ByteString data = ByteString.EMPTY;
+    private @Nullable LargeRecord large;
+
+    OutgoingMessage(String stream, String consumer) {
+        byte[] prefix = ("$JS.ACK." + stream + "." + consumer).getBytes(StandardCharsets.UTF_8);
+        this.stream = stream;
+        prefixLength = prefix.length;
+        ackSubject = Arrays.copyOf(prefix, prefixLength + NUMBERS_BYTES_MAX);
+    }
+
+    /** @param largeRecord has the data instead of the record; null for an ordinary message */
+    void load(long newTimestampNanos, ByteString record, @Nullable LargeRecord largeRecord) {
+        if (newTimestampNanos != timestampNanos) {
+            timestampNanos = newTimestampNanos;
+            time = Long.toString(timestampNanos).getBytes(StandardCharsets.US_ASCII);
+        }
+        StreamRecords.Fields parsed = StreamRecords.parse(record);
+        subject = parsed.subject();
+        headers = parsed.headers();
+        data = parsed.data();
+        large = largeRecord;
+    }
+
+    /** Replaces the data by a header with its size. */
+    void keepHeadersOnly() {
+        ByteString block = headers.size() < NO_HEADERS.size() ? NO_HEADERS : headers;
+        headers = block.substring(0, block.size() - CRLF_BYTES)
+                .concat(ByteString.copyFromUtf8("Nats-Msg-Size: " + dataBytes() + "\r\n\r\n"));
+        data = ByteString.EMPTY;
+        large = null;
+    }
+
+    /** @param pending how many matching messages follow */
+    void number(long deliveries, long streamSequence, long consumerSequence, long pending) {
+        sequence = streamSequence;
+        ackSubjectLength = prefixLength;
+        append(deliveries);
+        append(streamSequence);
+        append(consumerSequence);
+        ackSubject[ackSubjectLength++] = '.';
+        System.arraycopy(time, 0, ackSubject, ackSubjectLength, time.length);
+        ackSubjectLength += time.length;
+        append(pending);
+    }
+
+    private void append(long number) {
+        ackSubject[ackSubjectLength++] = '.';
+        int digits = 1;
+        for (long rest = number; rest >= 10; rest /= 10) {
+            digits++;
+        }
+        long rest = number;
+        for (int i = ackSubjectLength + digits - 1; i >= ackSubjectLength; i--) {
+            ackSubject[i] = (byte) ('0' + rest % 10);
+            rest /= 10;
+        }
+        ackSubjectLength += digits;
+    }
+
+    /** Releases the stored run, of which the parts of the message are views. */
+    void clear() {
+        subject = ByteString.EMPTY;
+        headers = ByteString.EMPTY;
+        data = ByteString.EMPTY;
+        large = null;
+    }
+
+    public String stream() {
+        return stream;
+    }
+
+    public long sequence() {
+        return sequence;
+    }
+
+    /** The subject under which the message is stored. */
+    public ByteString subject() {
+        return subject;
+    }
+
+    /** The array that begins with the ack subject. Must not be changed. */
+    public byte[] ackSubject() {
+        return ackSubject;
+    }
+
+    public int ackSubjectLength() {
+        return ackSubjectLength;
+    }
+
+    /** The header block; empty if there is none. */
+    public ByteString headers() {
+        return headers;
+    }
+
+    /** Empty for a {@link #large} message. */
+    public ByteString data() {
+        return data;
+    }
+
+    /** Where the data of a large message is; null for an ordinary message. */
+    public @Nullable LargeRecord large() {
+        return large;
+    }
+
+    private int dataBytes() {
+        return large == null ? data.size() : large.dataBytes();
+    }
+
+    /** The size that counts for {@code max_bytes}, flow control and the rate limit. */
+    public int size() {
+        return subject.size() + ackSubjectLength + headers.size() + dataBytes();
+    }
+}

@@ -1,0 +1,180 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import static java.util.Objects.requireNonNull;
+
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deadlines of a JetStream member's pending messages. Owned by the leader's thread.
+ *
+ * <p>A range with a term is outstanding: its last delivery has not ended. When it ends without an ack, it counts as a failure and the term
+ * becomes 0. From its deadline on, the range waits for a client with the deadline {@link #DUE}, so the index has those ranges first, in
+ * sequence order. A delivery that may have been lost with a leader does not count as a failure.
+ */
+final class Redeliveries {
+    static final long DUE = 0;
+
+    /** Deadlines are rounded up to a multiple of this, so that messages delivered one by one share a range. */
+    private static final long DEADLINE_STEP_NANOS = 10_000_000L;
+
+    /** Each report lists all exhausted ranges. Beyond this number the two oldest become one, with the messages between them. */
+    private static final int EXHAUSTED_RANGES_MAX = 32;
+
+    /** Each exhausted message causes an advisory. The rest waits for the next step. */
+    private static final int EXHAUSTED_PER_STEP_MAX = 1_024;
+
+    private final OnDemandMember member;
+    private final PendingMessages pending;
+    private final Advisories advisories;
+    private final long term;
+
+    /** The messages that have reached {@code max_deliver}. No range has gaps. */
+    private final PendingMessages exhausted = new PendingMessages();
+
+    private ConsumerConfig config;
+
+    Redeliveries(OnDemandMember member, JetStreamMemberState state, Advisories advisories, long term) {
+        this.member = member;
+        this.advisories = advisories;
+        this.term = term;
+        pending = member.pending();
+        config = state.config();
+        SequenceRanges reported =
+                SequenceRanges.fromPairs(state.record().getProgress().getExhaustedList());
+        for (int i = 0; i < reported.ranges(); i++) {
+            addExhausted(reported.first(i), reported.last(i));
+        }
+    }
+
+    void configure(ConsumerConfig changed) {
+        config = changed;
+    }
+
+    PendingMessages exhausted() {
+        return exhausted;
+    }
+
+    /** The ack wait of a message that was redelivered this many times. */
+    long waitNanos(int redeliveries) {
+        int steps = config.getBackoffNanosCount();
+        return JetStreamMemberState.duration(
+                steps == 0 ? config.getAckWaitNanos() : config.getBackoffNanos(Math.min(redeliveries, steps - 1)));
+    }
+
+    private static long roundUp(long nanos) {
+        return Math.floorDiv(nanos + DEADLINE_STEP_NANOS - 1, DEADLINE_STEP_NANOS) * DEADLINE_STEP_NANOS;
+    }
+
+    /** The pending range of messages that are delivered now. */
+    Range outstanding(Span messages, int redeliveries, int failures, long nowNanos) {
+        long deadline = roundUp(nowNanos + waitNanos(redeliveries));
+        return new Range(
+                messages.first(), messages.last(), messages.gaps(), deadline, redeliveries, failures, term, false);
+    }
+
+    /** The due range with the lowest sequence; null if none is due. */
+    @Nullable
+    Range firstDue() {
+        Range first = member.index().firstDueAfter(DUE - 1);
+        return first != null && first.deadlineNanos() == DUE ? first : null;
+    }
+
+    /** When the next range becomes due; {@code Long.MAX_VALUE} if all are due already. */
+    long nextDeadline() {
+        Range next = member.index().firstDueAfter(DUE);
+        return next == null ? Long.MAX_VALUE : next.deadlineNanos();
+    }
+
+    /** Ends the deliveries whose deadline has passed. */
+    void expire(long nowNanos) {
+        long left = EXHAUSTED_PER_STEP_MAX;
+        while (nextDeadline() <= nowNanos && left > 0) {
+            Range range = requireNonNull(member.index().firstDueAfter(DUE));
+            if (isLastAttempt(range)) {
+                range = range.take(range.first(), left);
+                left -= range.size();
+            }
+            end(range, DUE);
+        }
+    }
+
+    private boolean isLastAttempt(Range range) {
+        long attempts = range.failures() + (range.term() == 0 || range.hasIgnoredAck() ? 0L : 1L);
+        return config.getMaxDeliver() > 0 && attempts >= config.getMaxDeliver();
+    }
+
+    /** Ends the delivery of these pending messages without an ack. They are due at the given time. */
+    private void end(Range range, long dueNanos) {
+        pending.remove(range.first(), range.last());
+        member.markChanged();
+        if (!isLastAttempt(range)) {
+            pending.add((range.term() == 0 || range.hasIgnoredAck() ? range : range.failed()).unsent(dueNanos));
+            return;
+        }
+        for (long first = range.first(); first <= range.last(); ) {
+            long last = range.span().lastOfRun(first);
+            addExhausted(first, last);
+            first = range.after(last);
+        }
+        advisories.onExhausted(range);
+    }
+
+    private void addExhausted(long first, long last) {
+        exhausted.remove(first, last);
+        exhausted.add(new Range(first, last, 0, 0, 0));
+        limitExhausted();
+    }
+
+    void limitExhausted() {
+        while (exhausted.rangeCount() > EXHAUSTED_RANGES_MAX) {
+            Range oldest = requireNonNull(exhausted.atOrAfter(0));
+            Range second = requireNonNull(exhausted.atOrAfter(oldest.last() + 1));
+            exhausted.add(new Range(oldest.last() + 1, second.first() - 1, 0, 0, 0));
+        }
+    }
+
+    /** Handles a NAK or a progress ack. Returns false if the message is not pending, or there is no memory for the change. */
+    boolean reschedule(ConsumerAck ack, long nowNanos) {
+        long sequence = ack.getStreamSeq();
+        Range range = pending.rangeContaining(sequence);
+        if (range == null || (range.size() > 1 && !member.rangeLimits().maySplit())) {
+            return false;
+        }
+        Range message = range.part(sequence, sequence);
+        if (ack.getKind() == ConsumerAck.Kind.NAK) {
+            long delay = JetStreamMemberState.duration(ack.getDelayNanos());
+            // An inferred message was delivered, as its NAK shows.
+            end(
+                    ScanRequest.isInferred(message) ? outstanding(message.span(), 0, 0, nowNanos) : message,
+                    delay == 0 ? DUE : roundUp(nowNanos + delay));
+        } else {
+            long deadline = roundUp(nowNanos + waitNanos(message.redeliveries()));
+            pending.remove(sequence, sequence);
+            pending.add(
+                    message.term() == 0
+                            ? message.unsent(deadline)
+                            : outstanding(message.span(), message.redeliveries(), message.failures(), nowNanos));
+            member.markChanged();
+        }
+        return true;
+    }
+
+    /** Makes the outstanding deliveries due that began at this time or later, because they may not have arrived. */
+    void repeatDeliveriesSince(long sinceNanos) {
+        for (Range range : pending.ranges()) {
+            if (range.term() != 0 && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos) {
+                pending.remove(range.first(), range.last());
+                pending.add(range.unsent(DUE));
+                member.markChanged();
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
+import java.util.List;
+
+/**
+ * Asks for the next messages that a consumer must deliver.
+ *
+ * @param first the first sequence to look at
+ * @param selection which messages up to {@code selectionEnd} count; all later ones that match the filter do
+ * @param isCounting whether to count all messages from {@code first} on
+ * @param rangesMax limits the memory of the result
+ * @param unverified pending messages that may have been deleted without this leader's knowledge
+ */
+public record ScanRequest(
+        long channelId,
+        SubjectFilter filter,
+        long first,
+        Selection selection,
+        long selectionEnd,
+        boolean isCounting,
+        int rangesMax,
+        List<Range> unverified) {
+    /** The start policies that skip messages. */
+    public enum Selection {
+        ALL,
+        LAST,
+        LAST_PER_SUBJECT
+    }
+
+    /** Whether a pending range only follows from an ack of a later message, so that it may contain messages that do not match. */
+    public static boolean isInferred(Range range) {
+        return range.term() == 0 && range.redeliveries() == 0 && range.failures() == 0;
+    }
+}

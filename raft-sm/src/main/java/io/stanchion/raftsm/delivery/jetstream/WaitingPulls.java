@@ -1,0 +1,256 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.PullRequest;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pull requests of one consumer. They take turns: after its share of messages, a request goes to the end of the queue. The gateways limit
+ * and charge the requests that they have open. Owned by the leader's thread.
+ */
+final class WaitingPulls implements Receivers {
+    /** With fewer messages than this, requests take turns after each message. With more, they get runs, which travel as pages. */
+    private static final int RUNS_FROM = 64;
+
+    /** The subscription to an inbox may take another path to the leader than the request, and is awaited for this time. */
+    private static final long INTEREST_NANOS = 1_000_000_000L;
+
+    private static final long RETRY_NANOS = 2_000_000L;
+    private static final long CHECK_NANOS = 1_000_000_000L;
+
+    /** A timer reads all requests, so timers are at least this far apart for each request. */
+    private static final long TIMER_NANOS_PER_PULL = 10_000;
+
+    private final long member;
+    private final JetStreamSink sink;
+    private final Supplier<Status> heartbeat;
+    private final Deque<Pull> pulls = new ArrayDeque<>();
+    private long demand;
+    private long nextTimer = Long.MAX_VALUE;
+
+    /** No request could take a message in the last turn. The timer tries again. */
+    private boolean isBlocked;
+
+    private int withoutWait;
+    private long run;
+
+    /** How many more messages the first request gets in this turn; 0 if it was not checked yet. */
+    private long leftOfRun;
+
+    private static final class Pull {
+        final Destination inbox;
+        final PullRequest request;
+        final Runnable onEnded;
+        final long expiresNanos;
+        long awaitedUntilNanos;
+        long heartbeatNanos;
+        long messagesLeft;
+        long bytesLeft;
+        boolean hasMessages;
+
+        Pull(Destination inbox, PullRequest request, Runnable onEnded, long nowNanos) {
+            this.inbox = inbox;
+            this.request = request;
+            this.onEnded = onEnded;
+            expiresNanos = after(nowNanos, request.getExpiresNanos());
+            awaitedUntilNanos = nowNanos + INTEREST_NANOS;
+            heartbeatNanos = after(nowNanos, request.getIdleHeartbeatNanos());
+            messagesLeft = Math.max(1, Math.min(request.getBatch(), Integer.MAX_VALUE));
+            bytesLeft = Math.max(0, request.getMaxBytes());
+        }
+
+        private static long after(long nowNanos, long duration) {
+            return duration > 0 ? nowNanos + JetStreamMemberState.duration(duration) : Long.MAX_VALUE;
+        }
+
+        Status withRest(Status status) {
+            return status.with("Nats-Pending-Messages", messagesLeft).with("Nats-Pending-Bytes", bytesLeft);
+        }
+    }
+
+    WaitingPulls(long member, JetStreamSink sink, Supplier<Status> heartbeat) {
+        this.member = member;
+        this.sink = sink;
+        this.heartbeat = heartbeat;
+    }
+
+    /** Whether fewer than {@code max} requests wait, without those whose client is gone. */
+    boolean hasRoom(long max, long nowNanos) {
+        if (max > 0 && pulls.size() >= max) {
+            onTimer(nowNanos);
+        }
+        return max <= 0 || pulls.size() < max;
+    }
+
+    /** @param onEnded called once, when the request has ended in any way */
+    void add(Destination inbox, PullRequest request, Runnable onEnded, long nowNanos) {
+        Pull pull = new Pull(inbox, request, onEnded, nowNanos);
+        reach(pull);
+        pulls.add(pull);
+        demand += pull.messagesLeft;
+        withoutWait += request.getNoWait() ? 1 : 0;
+        isBlocked = false;
+        nextTimer =
+                Math.min(Math.min(nextTimer, nowNanos + CHECK_NANOS), Math.min(pull.expiresNanos, pull.heartbeatNanos));
+    }
+
+    @Override
+    public long demand() {
+        return demand;
+    }
+
+    @Override
+    public boolean isActive() {
+        return !pulls.isEmpty();
+    }
+
+    @Override
+    public boolean mayBeReady() {
+        return !pulls.isEmpty() && !isBlocked;
+    }
+
+    @Override
+    public boolean begin(long available, long nowNanos) {
+        run = available < RUNS_FROM ? 1 : Math.max(1, available / Math.max(1, pulls.size()));
+        leftOfRun = 0;
+        return ready(nowNanos) != null;
+    }
+
+    /** Moves a request that can take a message to the head of the queue; null if there is none. */
+    private @Nullable Pull ready(long nowNanos) {
+        if (leftOfRun > 0) {
+            return pulls.element();
+        }
+        for (int left = pulls.size(); left > 0; left--) {
+            Pull pull = pulls.element();
+            Destination.Reach reach = reach(pull);
+            if (reach == Destination.Reach.READY && nowNanos < pull.expiresNanos) {
+                leftOfRun = run;
+                return pull;
+            }
+            pulls.remove();
+            if (!endIfOver(pull, reach, nowNanos)) {
+                pulls.add(pull);
+            }
+        }
+        if (!pulls.isEmpty()) {
+            isBlocked = true;
+            nextTimer = Math.min(nextTimer, nowNanos + Math.max(RETRY_NANOS, TIMER_NANOS_PER_PULL * pulls.size()));
+        }
+        return null;
+    }
+
+    private Destination.Reach reach(Pull pull) {
+        Destination.Reach reach = sink.reach(pull.inbox);
+        if (reach != Destination.Reach.ABSENT) {
+            pull.awaitedUntilNanos = 0;
+        }
+        return reach;
+    }
+
+    /** Ends a request that has expired or lost its client. The caller removes it from the queue then. */
+    private boolean endIfOver(Pull pull, Destination.Reach reach, long nowNanos) {
+        if (nowNanos >= pull.expiresNanos) {
+            end(pull, pull.withRest(Status.TIMEOUT));
+            return true;
+        } else if (reach == Destination.Reach.ABSENT && nowNanos >= pull.awaitedUntilNanos) {
+            end(pull, null);
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    public boolean trySend(OutgoingMessage message, long nowNanos) {
+        Pull pull = ready(nowNanos);
+        while (pull != null && pull.bytesLeft > 0 && message.size() > pull.bytesLeft) {
+            end(pulls.remove(), pull.withRest(Status.TOO_LARGE));
+            pull = ready(nowNanos);
+        }
+        if (pull == null) {
+            return false;
+        }
+        sink.send(member, pull.inbox, message);
+        boolean hasByteLimit = pull.bytesLeft > 0;
+        pull.bytesLeft -= hasByteLimit ? message.size() : 0;
+        pull.messagesLeft--;
+        pull.hasMessages = true;
+        pull.heartbeatNanos = Pull.after(nowNanos, pull.request.getIdleHeartbeatNanos());
+        demand--;
+        if (pull.messagesLeft == 0 || (hasByteLimit && pull.bytesLeft == 0)) {
+            end(pulls.remove(), pull.bytesLeft > 0 ? pull.withRest(Status.BATCH_COMPLETED) : null);
+        } else if (--leftOfRun == 0) {
+            pulls.add(pulls.remove());
+        }
+        return true;
+    }
+
+    private void end(Pull pull, @Nullable Status status) {
+        if (status != null) {
+            sink.send(member, pull.inbox, status);
+        }
+        demand -= pull.messagesLeft;
+        withoutWait -= pull.request.getNoWait() ? 1 : 0;
+        leftOfRun = 0;
+        pull.onEnded.run();
+    }
+
+    /** A request with {@code no_wait} ends, unless it has a timeout and has no message yet. */
+    @Override
+    public void onDrained() {
+        for (Iterator<Pull> all = pulls.iterator(); withoutWait > 0 && all.hasNext(); ) {
+            Pull pull = all.next();
+            if (pull.request.getNoWait() && (pull.hasMessages || pull.expiresNanos == Long.MAX_VALUE)) {
+                all.remove();
+                end(pull, Status.NO_MESSAGES);
+            }
+        }
+    }
+
+    @Override
+    public void onTimer(long nowNanos) {
+        isBlocked = false;
+        long next = nowNanos + CHECK_NANOS;
+        for (int left = pulls.size(); left > 0; left--) {
+            Pull pull = pulls.remove();
+            Destination.Reach reach = reach(pull);
+            if (endIfOver(pull, reach, nowNanos)) {
+                continue;
+            }
+            pulls.add(pull);
+            if (nowNanos >= pull.heartbeatNanos) {
+                pull.heartbeatNanos = Pull.after(nowNanos, pull.request.getIdleHeartbeatNanos());
+                if (reach == Destination.Reach.READY) {
+                    sink.send(member, pull.inbox, heartbeat.get());
+                }
+            }
+            next = Math.min(next, Math.min(pull.expiresNanos, pull.heartbeatNanos));
+        }
+        nextTimer = pulls.isEmpty()
+                ? Long.MAX_VALUE
+                : Math.max(next, nowNanos + RETRY_NANOS + TIMER_NANOS_PER_PULL * pulls.size());
+    }
+
+    @Override
+    public long nextTimer() {
+        return nextTimer;
+    }
+
+    @Override
+    public void addTo(ConsumerInfo.Builder info, long nowNanos) {
+        onTimer(nowNanos);
+        info.setNumWaiting(pulls.size());
+    }
+
+    @Override
+    public void close() {
+        while (!pulls.isEmpty()) {
+            end(pulls.remove(), Status.DELETED);
+        }
+    }
+}

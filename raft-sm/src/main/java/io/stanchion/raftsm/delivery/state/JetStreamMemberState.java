@@ -1,0 +1,45 @@
+package io.stanchion.raftsm.delivery.state;
+
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.JetStreamMemberRecord;
+import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
+import java.util.List;
+
+/**
+ * The replicated state of the member that stands for the JetStream clients of a consumer.
+ *
+ * @param streamVersion the {@link StreamChange#version} of the stream at this moment
+ * @param deliverableUntil no earlier leader has delivered a later message
+ * @param record without the pending messages
+ */
+public record JetStreamMemberState(
+        long id,
+        String account,
+        String stream,
+        long streamVersion,
+        long deliverableUntil,
+        JetStreamMemberRecord record,
+        List<Range> pending) {
+    /** Consumer sequences that are always reserved without acks. They cost nothing, because no message is flagged for them. */
+    public static final long RESERVED_WITHOUT_ACKS = 1 << 16;
+
+    public JetStreamMemberState withoutPending() {
+        return new JetStreamMemberState(id, account, stream, streamVersion, deliverableUntil, record, List.of());
+    }
+
+    public ConsumerConfig config() {
+        return record.getConfig();
+    }
+
+    /** The filters of a consumer; empty if it has none. */
+    public static List<String> filtersOf(ConsumerConfig config) {
+        return config.getFilterSubject().isEmpty()
+                ? config.getFilterSubjectsList()
+                : List.of(config.getFilterSubject());
+    }
+
+    /** A duration from a client, limited so that it can be added to a time. */
+    public static long duration(long nanos) {
+        return Math.max(0, Math.min(nanos, 1L << 61));
+    }
+}

@@ -1,0 +1,318 @@
+package io.stanchion.raftsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
+import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.PullRequest;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.delivery.jetstream.Status;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** The exact times, counters and statuses of one consumer, with a manual clock. */
+final class JetStreamConsumerTest {
+    private static final long MILLIS = 1_000_000L;
+
+    private final StreamLog log = new StreamLog(new SplittableRandom(1));
+    private final List<String> received = new ArrayList<>();
+    private JetStreamLeader leader = new JetStreamLeader(log, this::receive);
+    private String flowSubject = "";
+
+    /** A message is shown as inbox, stream sequence, deliveries, consumer sequence and pending messages. */
+    private void receive(JetStreamLeader.Sent sent) {
+        Status status = sent.status();
+        flowSubject = status == null || status.reply().isEmpty() ? flowSubject : status.reply();
+        received.add(sent.inbox() + " "
+                + (status != null
+                        ? (status.line() + " " + status.headers().replace("\r\n", " ")).strip()
+                        : sent.sequence() + " x" + sent.deliveries() + " #" + sent.consumerSequence() + " +"
+                                + sent.pending()));
+    }
+
+    private static ConsumerConfig.Builder explicit() {
+        return ConsumerConfig.newBuilder()
+                .setDurableName("C")
+                .setAckPolicy(AckPolicy.ACK_EXPLICIT)
+                .setAckWaitNanos(1_000 * MILLIS);
+    }
+
+    private void createStream(StreamConfig.Retention retention) {
+        leader.apply(StreamLog.command(
+                StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
+    }
+
+    /** The stream has five messages: s.a at 1, 3 and 5, and s.b at 2 and 4. */
+    private void create(ConsumerConfig.Builder config) {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish("s.a", "s.b", "s.a", "s.b", "s.a");
+        put(config);
+    }
+
+    private void put(ConsumerConfig.Builder config) {
+        assertThat(leader.apply(StreamLog.put("C", config)).getConsumer().hasError())
+                .isFalse();
+    }
+
+    private void publish(String... subjects) {
+        leader.follow(log.publish(List.of(subjects)));
+    }
+
+    private void pull(String inbox, PullRequest.Builder pull) {
+        leader.request(
+                "C", ConsumerRequest.newBuilder().setPull(pull.setInbox(ByteString.copyFromUtf8(inbox))), reply -> {});
+    }
+
+    private static PullRequest.Builder batch(int messages) {
+        return PullRequest.newBuilder().setBatch(messages);
+    }
+
+    private void ack(long sequence) {
+        leader.request("C", ConsumerRequest.newBuilder().addAcked(sequence).addAcked(0), reply -> {});
+    }
+
+    private void ack(ConsumerAck.Kind kind, long sequence, long delayMillis) {
+        leader.request(
+                "C",
+                ConsumerRequest.newBuilder()
+                        .addAcks(ConsumerAck.newBuilder()
+                                .setKind(kind)
+                                .setStreamSeq(sequence)
+                                .setDelayNanos(delayMillis * MILLIS)),
+                reply -> {});
+    }
+
+    /** Returns what has arrived since the last call. */
+    private List<String> after(long millis) {
+        leader.runUntilIdle();
+        log.nowNanos += millis * MILLIS;
+        leader.runUntilIdle();
+        List<String> all = List.copyOf(received);
+        received.clear();
+        return all;
+    }
+
+    private void commit() {
+        leader.beginReport().accept(true);
+        leader.runUntilIdle();
+    }
+
+    private void failOver() {
+        log.term++;
+        leader = new JetStreamLeader(log, this::receive);
+    }
+
+    private static String counters(ConsumerInfo info) {
+        return "delivered %d/%d floor %d/%d unacknowledged %d pending %d"
+                .formatted(
+                        info.getDelivered().getConsumerSeq(),
+                        info.getDelivered().getStreamSeq(),
+                        info.getAckFloor().getConsumerSeq(),
+                        info.getAckFloor().getStreamSeq(),
+                        info.getNumAckPending(),
+                        info.getNumPending());
+    }
+
+    @Test
+    void shouldStartWithTheLastMessageOfEachSubject() {
+        create(explicit()
+                .setDeliverPolicy(DeliverPolicy.DELIVER_LAST_PER_SUBJECT)
+                .setFilterSubject("s.*"));
+        assertThat(counters(leader.info("C"))).isEqualTo("delivered 0/3 floor 0/3 unacknowledged 0 pending 2");
+
+        publish("s.c");
+        pull("i", batch(9).setNoWait(true));
+
+        assertThat(after(0)).containsExactly("i 4 x1 #1 +2", "i 5 x1 #2 +1", "i 6 x1 #3 +0", "i 404 No Messages");
+    }
+
+    @Test
+    void shouldStartWithTheLastMatchAtItsCreation() {
+        create(explicit().setDeliverPolicy(DeliverPolicy.DELIVER_LAST).setFilterSubject("s.b"));
+        publish("s.b");
+        pull("i", batch(9));
+
+        assertThat(after(0)).containsExactly("i 4 x1 #1 +1", "i 6 x1 #2 +0");
+    }
+
+    @Test
+    void shouldMoveTheFloorsBelowTheOldestPendingMessage() {
+        create(explicit().setFilterSubject("s.a"));
+        pull("i", batch(3));
+        after(0);
+
+        ack(3);
+        assertThat(counters(leader.info("C"))).isEqualTo("delivered 3/5 floor 0/0 unacknowledged 2 pending 0");
+        ack(1);
+        assertThat(counters(leader.info("C"))).isEqualTo("delivered 3/5 floor 2/4 unacknowledged 1 pending 0");
+    }
+
+    @Test
+    void shouldLetWaitingPullsTakeTurnsAndTimeOut() {
+        create(explicit().setDeliverPolicy(DeliverPolicy.DELIVER_NEW));
+        pull("a", batch(2));
+        pull("b", batch(3).setExpiresNanos(500 * MILLIS).setIdleHeartbeatNanos(200 * MILLIS));
+        publish("s.a", "s.a", "s.a", "s.a");
+
+        assertThat(after(0)).containsExactly("a 6 x1 #1 +3", "b 7 x1 #2 +2", "a 8 x1 #3 +1", "b 9 x1 #4 +0");
+        assertThat(after(200)).containsExactly("b 100 Idle Heartbeat Nats-Last-Consumer: 4 Nats-Last-Stream: 9");
+        assertThat(after(300)).containsExactly("b 408 Request Timeout Nats-Pending-Messages: 1 Nats-Pending-Bytes: 0");
+    }
+
+    @Test
+    void shouldGiveAMessageThatIsTooLargeForOnePullToTheNext() {
+        create(explicit());
+        pull("a", batch(9).setMaxBytes(10));
+        pull("b", batch(1));
+
+        assertThat(after(0))
+                .containsExactly(
+                        "a 409 Message Size Exceeds MaxBytes Nats-Pending-Messages: 9 Nats-Pending-Bytes: 10",
+                        "b 1 x1 #1 +4");
+    }
+
+    @Test
+    void shouldWaitForTheSubscriptionOfAPullButNotForOneThatHasEnded() {
+        create(explicit());
+        leader.absent.add("late");
+        pull("late", batch(1));
+        pull("gone", batch(1));
+        leader.absent.add("gone");
+        assertThat(after(10)).isEmpty();
+
+        leader.absent.clear();
+
+        assertThat(after(10)).containsExactly("late 1 x1 #1 +4");
+    }
+
+    @Test
+    void shouldFollowTheBackoffUntilTheLastDelivery() {
+        create(explicit()
+                .setFilterSubject("s.b")
+                .setMaxAckPending(1)
+                .setMaxDeliver(3)
+                .addBackoffNanos(200 * MILLIS)
+                .addBackoffNanos(600 * MILLIS));
+        pull("i", batch(4));
+
+        assertThat(after(199)).containsExactly("i 2 x1 #1 +1");
+        assertThat(after(1)).containsExactly("i 2 x2 #2 +1");
+        assertThat(after(599)).isEmpty();
+        assertThat(after(1)).containsExactly("i 2 x3 #3 +1");
+        assertThat(after(600)).containsExactly("i 4 x1 #4 +0");
+        assertThat(leader.advisories)
+                .filteredOn(advisory -> advisory.getKind() == Advisory.Kind.MAX_DELIVERIES)
+                .map(advisory -> advisory.getStreamSeq() + " x" + advisory.getDeliveries())
+                .containsExactly("2 x3");
+    }
+
+    @Test
+    void shouldKeepTheDelayOfANakAcrossAFailover() {
+        create(explicit().setMaxAckPending(1));
+        pull("i", batch(1));
+        after(0);
+        ack(ConsumerAck.Kind.NAK, 1, 5_000);
+        commit();
+
+        failOver();
+        pull("i", batch(1));
+
+        assertThat(after(4_990)).isEmpty();
+        assertThat(after(10)).singleElement().asString().startsWith("i 1 x2 ");
+    }
+
+    @Test
+    void shouldNotFlagMessagesAfterAFailoverIfNobodyHasPulled() {
+        create(explicit());
+        failOver();
+        pull("i", batch(1));
+
+        assertThat(after(0)).containsExactly("i 1 x1 #1 +4");
+    }
+
+    @Test
+    void shouldKeepAnExhaustedMessageInAWorkQueueUntilALateAck() {
+        createStream(StreamConfig.Retention.WORKQUEUE);
+        publish("s.a", "s.a");
+        put(explicit().setMaxDeliver(1));
+        pull("i", batch(2));
+        after(0);
+        ack(ConsumerAck.Kind.TERM, 2, 0);
+        after(1_000);
+        commit();
+        assertThat(log.content().messages()).isEqualTo(1);
+
+        failOver();
+        ack(1);
+        commit();
+
+        assertThat(log.content().messages()).isZero();
+    }
+
+    @Test
+    void shouldStopAPushConsumerUntilItsFlowControlRequestIsAnswered() {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish(Collections.nCopies(600, "s." + "x".repeat(4_000)).toArray(String[]::new));
+        put(ConsumerConfig.newBuilder()
+                .setDeliverSubject("d")
+                .setFlowControl(true)
+                .setIdleHeartbeatNanos(100 * MILLIS));
+
+        List<String> first = after(100);
+        assertThat(first).containsOnlyOnce("d 100 FlowControl Request").hasSizeLessThan(600);
+        assertThat(first.get(first.size() - 1)).endsWith("Nats-Consumer-Stalled: " + flowSubject);
+
+        leader.request(
+                "C",
+                ConsumerRequest.newBuilder().setFlowControl(flowSubject.substring("$JS.FC.S.C.".length())),
+                reply -> {});
+        assertThat(after(0)).contains("d 600 x1 #600 +0");
+    }
+
+    @Test
+    void shouldReplayWithTheOriginalIntervals() {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish("s.a");
+        log.nowNanos += 300 * MILLIS;
+        publish("s.a");
+        put(explicit()
+                .setReplayPolicy(ConsumerConfig.ReplayPolicy.REPLAY_ORIGINAL)
+                .setDeliverSubject("d"));
+
+        assertThat(after(299)).containsExactly("d 1 x1 #1 +1");
+        assertThat(after(1)).containsExactly("d 2 x1 #2 +0");
+    }
+
+    @Test
+    void shouldLimitTheRateAfterABurst() {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish(Collections.nCopies(400, "s." + "x".repeat(4_000)).toArray(String[]::new));
+        put(ConsumerConfig.newBuilder().setDeliverSubject("d").setRateLimitBps(8 * 40_500));
+
+        assertThat(after(0)).hasSizeBetween(255, 262);
+        assertThat(after(1_000)).hasSizeBetween(9, 11);
+    }
+
+    @Test
+    void shouldDeleteAConsumerWhenItsWaitsAndItsThresholdAreOver() {
+        create(explicit().setInactiveThresholdNanos(500 * MILLIS));
+        pull("i", batch(1));
+        after(1_000);
+        after(499);
+        assertThat(leader.advisories).map(Advisory::getKind).containsExactly(Advisory.Kind.CONSUMER_CREATED);
+
+        after(1);
+
+        assertThat(leader.advisories).map(Advisory::getKind).endsWith(Advisory.Kind.CONSUMER_DELETED);
+    }
+}

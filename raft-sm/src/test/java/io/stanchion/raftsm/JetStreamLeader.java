@@ -1,0 +1,344 @@
+package io.stanchion.raftsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.proto.command.BeginTermProto;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.command.ReportProgressProto;
+import io.stanchion.proto.command.TickProto;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.ConsumerQuery;
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.raftsm.delivery.Delivery;
+import io.stanchion.raftsm.delivery.DeliveryLimit;
+import io.stanchion.raftsm.delivery.DeliverySink;
+import io.stanchion.raftsm.delivery.Dispatchers;
+import io.stanchion.raftsm.delivery.jetstream.Destination;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
+import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
+import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
+import io.stanchion.raftsm.delivery.jetstream.ScanResult;
+import io.stanchion.raftsm.delivery.jetstream.Status;
+import io.stanchion.raftsm.effect.Effect;
+import io.stanchion.raftsm.model.consumer.ConsumerScan;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The JetStream part of a leader, for one term. Its caller decides when effects, scans, turns, timers and reports happen. */
+final class JetStreamLeader implements JetStreamSink {
+    final List<Advisory> advisories = new ArrayList<>();
+    final Set<String> absent = new HashSet<>();
+
+    /** Whether the next read finds nothing in memory. */
+    boolean isCold;
+
+    private final StreamLog log;
+    private final Consumer<Sent> clients;
+    private final Dispatchers dispatchers;
+    private final JetStreamConsumers consumers;
+    private final Queue<List<Effect>> effects = new ArrayDeque<>();
+    private final Queue<Runnable> otherThreads = new ArrayDeque<>();
+    private final Set<Long> scheduled = new LinkedHashSet<>();
+    private final Map<Long, Long> timers = new TreeMap<>();
+    private List<Runnable> awaitingReport = new ArrayList<>();
+
+    /**
+     * What a client receives.
+     *
+     * @param ack the tokens of the ack subject; empty for a status
+     */
+    record Sent(
+            String inbox,
+            String subject,
+            List<String> ack,
+            @Nullable Status status) {
+        String consumer() {
+            return ack.get(3);
+        }
+
+        long deliveries() {
+            return Long.parseLong(ack.get(4));
+        }
+
+        long sequence() {
+            return Long.parseLong(ack.get(5));
+        }
+
+        long consumerSequence() {
+            return Long.parseLong(ack.get(6));
+        }
+
+        long pending() {
+            return Long.parseLong(ack.get(8));
+        }
+    }
+
+    /** Begins the present term of the log. */
+    JetStreamLeader(StreamLog log, Consumer<Sent> clients) {
+        this.log = log;
+        this.clients = clients;
+        dispatchers = new Dispatchers(log.term, () -> log.nowNanos, new NoSubscribers(), DeliveryLimit.NONE);
+        consumers = new JetStreamConsumers(dispatchers, log.term, () -> log.nowNanos, this);
+        apply(CommandProto.newBuilder()
+                .setBeginTerm(BeginTermProto.newBuilder().setTerm(log.term))
+                .build());
+        takeEffects();
+    }
+
+    ReplyProto apply(CommandProto command) {
+        return follow(log.apply(command));
+    }
+
+    ReplyProto follow(StreamLog.Applied applied) {
+        effects.add(applied.effects());
+        return applied.reply();
+    }
+
+    /** Whether this leader knows all that the log has applied. */
+    boolean isUpToDate() {
+        return effects.isEmpty();
+    }
+
+    void takeEffects() {
+        while (takeEntry()) {}
+    }
+
+    boolean takeEntry() {
+        List<Effect> next = effects.poll();
+        if (next != null) {
+            next.forEach(this::perform);
+        }
+        return next != null;
+    }
+
+    private void perform(Effect effect) {
+        if (effect instanceof Effect.TermBegun begun) {
+            dispatchers.begin(begun.deliveredUntilNanos(), begun.consumers());
+            consumers.begin(begun.deliveredUntilNanos());
+        } else if (effect instanceof Effect.JetStreamMemberChanged changed) {
+            consumers.onMember(changed.consumer(), changed.member(), changed.isCreated());
+        } else if (effect instanceof Effect.JetStreamMemberLeft left) {
+            consumers.onMemberLeft(left.member());
+        } else if (effect instanceof Effect.StreamMessagesChanged changed) {
+            consumers.onStreamChanged(changed.change());
+        } else if (effect instanceof Effect.TrimUnfinished) {
+            otherThreads.add(() -> apply(CommandProto.newBuilder()
+                    .setTick(TickProto.getDefaultInstance())
+                    .build()));
+        }
+    }
+
+    /** @param onReply gets the reply to acks when they are committed */
+    void request(String consumer, ConsumerRequest.Builder request, Consumer<ConsumerReply> onReply) {
+        takeEffects();
+        consumers.onRequest(
+                StreamLog.ACCOUNT,
+                request.setStream(StreamLog.STREAM).setConsumer(consumer).build(),
+                reply -> {
+                    if (reply.getDeliveredUntil() == 0) {
+                        onReply.accept(reply);
+                    } else {
+                        awaitingReport.add(() -> onReply.accept(reply));
+                    }
+                });
+    }
+
+    ConsumerInfo info(String consumer) {
+        takeEffects();
+        List<QueryReply> replies = new ArrayList<>();
+        Query query = Query.newBuilder()
+                .setStream(StreamLog.STREAM)
+                .setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer))
+                .build();
+        consumers.query(StreamLog.ACCOUNT, query, replies::add);
+        runUntilIdle();
+        return replies.get(0).getConsumers(0);
+    }
+
+    boolean runOtherThread() {
+        Runnable next = otherThreads.poll();
+        if (next != null) {
+            next.run();
+        }
+        return next != null;
+    }
+
+    boolean takeTurn() {
+        if (scheduled.isEmpty()) {
+            return false;
+        }
+        long member = scheduled.iterator().next();
+        scheduled.remove(member);
+        consumers.serve(member);
+        return true;
+    }
+
+    boolean fireTimers() {
+        List<Long> due = timers.keySet().stream()
+                .filter(member -> timers.get(member) <= log.nowNanos)
+                .toList();
+        due.forEach(timers::remove);
+        due.forEach(consumers::onTimer);
+        return !due.isEmpty();
+    }
+
+    /** Writes a report. The result applies it, or loses it if it gets false. */
+    Consumer<Boolean> beginReport() {
+        ReportProgressProto report = dispatchers.dirtyConsumers().next();
+        List<Runnable> covered = awaitingReport;
+        awaitingReport = new ArrayList<>();
+        return isApplied -> {
+            if (isApplied) {
+                apply(CommandProto.newBuilder().setProgress(report).build());
+                dispatchers.onReported(report);
+                covered.forEach(Runnable::run);
+            } else {
+                dispatchers.onReportLost(report);
+                awaitingReport.addAll(covered);
+            }
+        };
+    }
+
+    /** Does all that needs no time to pass, except for reports that are not urgent. */
+    void runUntilIdle() {
+        for (int steps = 0;
+                takeEntry() || runOtherThread() || fireTimers() || takeTurn() || reportIfUrgent();
+                steps++) {
+            assertThat(steps).as("steps until the leader is idle").isLessThan(100_000);
+        }
+    }
+
+    private boolean reportIfUrgent() {
+        boolean isUrgent = dispatchers.dirtyConsumers().isBlockedOnReservation();
+        if (isUrgent) {
+            beginReport().accept(true);
+        }
+        return isUrgent;
+    }
+
+    @Override
+    public Destination.Reach reach(Destination destination) {
+        return absent.contains(destination.subject().toStringUtf8())
+                ? Destination.Reach.ABSENT
+                : Destination.Reach.READY;
+    }
+
+    @Override
+    public void send(long member, Destination destination, OutgoingMessage message) {
+        String ack = new String(message.ackSubject(), 0, message.ackSubjectLength(), StandardCharsets.UTF_8);
+        clients.accept(new Sent(
+                destination.subject().toStringUtf8(),
+                message.subject().toStringUtf8(),
+                List.of(ack.split("\\.", -1)),
+                null));
+    }
+
+    @Override
+    public void send(long member, Destination destination, Status status) {
+        clients.accept(new Sent(destination.subject().toStringUtf8(), "", List.of(), status));
+    }
+
+    @Override
+    public void schedule(long member) {
+        scheduled.add(member);
+    }
+
+    @Override
+    public void armTimer(long member, long nanos) {
+        timers.merge(member, nanos, Math::min);
+    }
+
+    @Override
+    public void cancel(long member) {
+        timers.remove(member);
+    }
+
+    @Override
+    public void scan(ScanRequest request, Consumer<ScanResult> onResult) {
+        otherThreads.add(() -> {
+            ScanResult result = ConsumerScan.run(request, log.content());
+            otherThreads.add(() -> onResult.accept(result));
+        });
+    }
+
+    @Override
+    public long lastInMemory(long channelId, long first, long last) {
+        return isCold ? first - 1 : last;
+    }
+
+    @Override
+    public void load(long member, long channelId, long first, long last) {
+        isCold = false;
+        otherThreads.add(() -> schedule(member));
+    }
+
+    /** Like the store, it leaves out what is before the first message, and may return other deleted messages. */
+    @Override
+    public void read(long channelId, long first, long last, RecordVisitor visitor) {
+        long firstStored = log.content().first();
+        log.published.subMap(first, true, last, true).forEach((sequence, stored) -> {
+            if (sequence >= firstStored) {
+                visitor.onRecord(sequence, stored.timestampNanos(), stored.record(), null);
+            }
+        });
+    }
+
+    @Override
+    public void propose(DeleteConsumerProto command) {
+        otherThreads.add(
+                () -> apply(CommandProto.newBuilder().setDeleteConsumer(command).build()));
+    }
+
+    @Override
+    public void publish(String account, Advisory advisory) {
+        advisories.add(advisory);
+    }
+
+    /** JetStream never uses the path of NATS Streaming. */
+    private static final class NoSubscribers implements DeliverySink {
+        @Override
+        public void deliver(Delivery delivery) {
+            throw new AssertionError(delivery);
+        }
+
+        @Override
+        public long endPrefetch(long subscription) {
+            return 0;
+        }
+
+        @Override
+        public void cancel(long subscription) {}
+
+        @Override
+        public boolean isUnsent(long subscription, long sequence) {
+            return false;
+        }
+
+        @Override
+        public void armTimer(long subscription, long deadlineNanos) {
+            throw new AssertionError("a timer for " + subscription);
+        }
+
+        @Override
+        public void start(long subscription) {
+            throw new AssertionError("a start of " + subscription);
+        }
+    }
+}

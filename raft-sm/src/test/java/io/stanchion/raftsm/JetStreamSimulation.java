@@ -1,0 +1,378 @@
+package io.stanchion.raftsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
+import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.PullRequest;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamConfig.Retention;
+import io.stanchion.proto.stream.PurgeProto;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.JetStreamLeader.Sent;
+import io.stanchion.raftsm.model.stream.StreamContent;
+import io.stanchion.raftsm.model.stream.Work;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The run of one seed with JetStream consumers: the leader lags behind the log, scans see other versions than the leader, reports are lost,
+ * and leaders die. Every delivery is checked.
+ */
+final class JetStreamSimulation {
+    private static final int STEPS = 250;
+    private static final long ACK_WAIT_NANOS = 1_000_000_000L;
+    private static final List<String> SUBJECTS = List.of("s.a", "s.a", "s.b", "s.c.x", "s.c.y", "s.rare");
+    private static final List<List<String>> FILTERS =
+            List.of(List.of(), List.of("s.a"), List.of("s.b", "s.rare"), List.of("s.c.*"));
+
+    private final SplittableRandom random;
+    private final StreamLog log;
+    private final Retention retention;
+    private final Map<String, Client> clients = new TreeMap<>();
+
+    /** Deleted by a command, not by retention. */
+    private final Set<Long> deleted = new HashSet<>();
+
+    /** Acks whose commit is not confirmed. Their gateway sends them to the next leader. */
+    private final List<Acks> uncommitted = new ArrayList<>();
+
+    private JetStreamLeader leader;
+    private @Nullable Consumer<Boolean> report;
+    private int consumersCreated;
+
+    /** Distinct from other acks of the same messages. */
+    private static final class Acks {
+        final Client client;
+        final long sequence;
+
+        Acks(Client client, long sequence) {
+            this.client = client;
+            this.sequence = sequence;
+        }
+    }
+
+    private static final class Client {
+        final String name;
+        final ConsumerConfig config;
+        final SubjectFilter filter;
+
+        /** All matching messages from here on must arrive. */
+        final long start;
+
+        final Set<Long> received = new HashSet<>();
+        final Set<Long> confirmed = new HashSet<>();
+        final List<Long> unacknowledged = new ArrayList<>();
+        long consumerSequence;
+        long lastNew;
+        long term;
+
+        Client(String name, ConsumerConfig config, long start) {
+            this.name = name;
+            this.config = config;
+            this.start = start;
+            filter = SubjectFilter.of(config.getFilterSubjectsList());
+        }
+
+        boolean matches(StreamLog.Stored message) {
+            return filter.matches(ByteString.copyFromUtf8(message.subject()));
+        }
+
+        boolean hasAcks() {
+            return config.getAckPolicy() != AckPolicy.ACK_NONE;
+        }
+    }
+
+    JetStreamSimulation(long seed) {
+        random = new SplittableRandom(seed);
+        log = new StreamLog(random.split());
+        retention = pick(List.of(Retention.LIMITS, Retention.LIMITS, Retention.INTEREST, Retention.WORKQUEUE));
+        leader = new JetStreamLeader(log, this::receive);
+        StreamConfig.Builder config = StreamLog.streamConfig().setRetention(retention);
+        if (retention == Retention.LIMITS) {
+            config.setMaxMsgs(pick(List.of(-1, -1, 40))).setMaxMsgsPerSubject(pick(List.of(-1, -1, 1, 5)));
+        }
+        leader.apply(StreamLog.command(StreamCommand.newBuilder().setCreate(config)));
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    void run() {
+        for (int step = 0; step < STEPS; step++) {
+            log.nowNanos += random.nextInt(20) == 0 ? random.nextLong(2 * ACK_WAIT_NANOS) : random.nextLong(1_000_000);
+            switch (random.nextInt(24)) {
+                case 0, 1 -> publish();
+                case 2 -> changeConsumers();
+                case 3 -> deleteMessages();
+                case 4, 5, 6 -> withClient(this::pull);
+                case 7, 8, 9 -> withClient(this::answer);
+                case 10, 11, 12, 13 -> report();
+                case 14 -> failOverSometimes();
+                default -> work();
+            }
+        }
+        finish();
+    }
+
+    private void work() {
+        leader.isCold = random.nextInt(8) == 0;
+        for (int i = random.nextInt(1, 6); i > 0; i--) {
+            switch (random.nextInt(4)) {
+                case 0 -> leader.takeEntry();
+                case 1 -> leader.runOtherThread();
+                case 2 -> leader.fireTimers();
+                default -> leader.takeTurn();
+            }
+        }
+    }
+
+    private void publish() {
+        int count = random.nextInt(30) == 0 ? 300 : random.nextInt(1, 8);
+        leader.follow(log.publish(
+                IntStream.range(0, count).mapToObj(i -> pick(SUBJECTS)).toList()));
+    }
+
+    private void deleteMessages() {
+        if (log.published.isEmpty()) {
+            return;
+        }
+        long sequence = random.nextLong(1, log.published.lastKey() + 1);
+        if (random.nextInt(6) > 0) {
+            deleted.add(sequence);
+            leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(sequence)));
+        } else {
+            String filter = pick(List.of("", "s.a"));
+            long below = random.nextBoolean() ? sequence : 0;
+            log.published.forEach((each, message) -> {
+                if ((below == 0 || each < below) && (filter.isEmpty() || filter.equals(message.subject()))) {
+                    deleted.add(each);
+                }
+            });
+            leader.apply(StreamLog.command(StreamCommand.newBuilder()
+                    .setPurge(PurgeProto.newBuilder().setFilter(filter).setSequence(below))));
+        }
+    }
+
+    private void changeConsumers() {
+        if (clients.size() > 2 && random.nextBoolean()) {
+            Client gone = pick(List.copyOf(clients.values()));
+            leader.apply(StreamLog.delete(gone.name));
+            leader.takeEffects();
+            clients.remove(gone.name);
+            return;
+        }
+        String name = "c" + ++consumersCreated;
+        ConsumerConfig.Builder config = ConsumerConfig.newBuilder()
+                .setDurableName(name)
+                .addAllFilterSubjects(pick(FILTERS))
+                .setAckPolicy(
+                        retention == Retention.WORKQUEUE
+                                ? AckPolicy.ACK_EXPLICIT
+                                : pick(List.of(AckPolicy.ACK_EXPLICIT, AckPolicy.ACK_ALL, AckPolicy.ACK_NONE)))
+                .setAckWaitNanos(ACK_WAIT_NANOS)
+                .setMaxAckPending(pick(List.of(-1, 3, 100)))
+                .setDeliverSubject(random.nextInt(3) == 0 ? "push." + name : "");
+        if (retention == Retention.LIMITS) {
+            config.setDeliverPolicy(pick(List.of(
+                    DeliverPolicy.DELIVER_ALL,
+                    DeliverPolicy.DELIVER_NEW,
+                    DeliverPolicy.DELIVER_LAST,
+                    DeliverPolicy.DELIVER_LAST_PER_SUBJECT)));
+        }
+        StreamContent content = log.content();
+        long start = config.getDeliverPolicy() == DeliverPolicy.DELIVER_ALL ? 1 : content.last() + 1;
+        Client client = new Client(name, config.build(), start);
+        if (leader.apply(StreamLog.put(name, config)).getConsumer().getCreated()) {
+            clients.put(name, client);
+            // Retention has removed these for other consumers.
+            log.published.keySet().stream()
+                    .filter(sequence -> !content.contains(sequence))
+                    .forEach(client.confirmed::add);
+        }
+    }
+
+    private void withClient(Consumer<Client> action) {
+        if (!clients.isEmpty()) {
+            action.accept(pick(List.copyOf(clients.values())));
+        }
+    }
+
+    private void pull(Client client) {
+        PullRequest.Builder pull = PullRequest.newBuilder()
+                .setInbox(ByteString.copyFromUtf8("inbox." + random.nextInt(3)))
+                .setBatch(pick(List.of(1, 5, 500)))
+                .setMaxBytes(pick(List.of(0, 0, 0, 200)))
+                .setNoWait(random.nextInt(4) == 0)
+                .setExpiresNanos(random.nextLong(ACK_WAIT_NANOS));
+        leader.request(
+                client.name,
+                ConsumerRequest.newBuilder().setPull(pull),
+                reply -> assertThat(reply.getNoResponders()).isFalse());
+    }
+
+    private void answer(Client client) {
+        for (int i = random.nextInt(1, 10); i > 0 && !client.unacknowledged.isEmpty(); i--) {
+            long sequence = client.unacknowledged.remove(random.nextInt(client.unacknowledged.size()));
+            if (random.nextInt(5) > 0) {
+                acknowledge(client, sequence);
+            } else {
+                ConsumerAck.Builder ack = ConsumerAck.newBuilder()
+                        .setKind(pick(List.of(ConsumerAck.Kind.NAK, ConsumerAck.Kind.PROGRESS)))
+                        .setStreamSeq(sequence)
+                        .setDelayNanos(pick(List.of(0L, ACK_WAIT_NANOS)));
+                leader.request(client.name, ConsumerRequest.newBuilder().addAcks(ack), reply -> {});
+            }
+        }
+    }
+
+    private void acknowledge(Client client, long sequence) {
+        Acks acks = new Acks(client, sequence);
+        uncommitted.add(acks);
+        send(acks);
+    }
+
+    private void send(Acks acks) {
+        leader.request(
+                acks.client.name,
+                ConsumerRequest.newBuilder().addAcked(acks.sequence).addAcked(0),
+                reply -> {
+                    uncommitted.remove(acks);
+                    if (!reply.getNoResponders()) {
+                        assertThat(reply.getDeliveredUntil())
+                                .as("the ack of a delivered message counts")
+                                .isGreaterThanOrEqualTo(acks.sequence);
+                        boolean isCumulative = acks.client.config.getAckPolicy() == AckPolicy.ACK_ALL;
+                        LongStream.rangeClosed(isCumulative ? 1 : acks.sequence, acks.sequence)
+                                .forEach(acks.client.confirmed::add);
+                    }
+                });
+    }
+
+    private void report() {
+        Consumer<Boolean> inFlight = report;
+        report = inFlight == null ? leader.beginReport() : null;
+        if (inFlight != null) {
+            inFlight.accept(random.nextInt(8) > 0);
+        }
+    }
+
+    private void failOverSometimes() {
+        if (random.nextInt(3) == 0) {
+            report = null;
+            log.term++;
+            leader = new JetStreamLeader(log, this::receive);
+            List.copyOf(uncommitted).forEach(this::send);
+        }
+    }
+
+    private void receive(Sent sent) {
+        Client client = sent.status() == null ? clients.get(sent.consumer()) : null;
+        if (client == null) {
+            return;
+        }
+        long sequence = sent.sequence();
+        StreamLog.Stored message = log.published.get(sequence);
+        assertThat(sent.subject()).isEqualTo(message.subject());
+        assertThat(client.matches(message)).as("%s matches the filter", sent).isTrue();
+        assertThat(client.confirmed.contains(sequence))
+                .as("%s was acknowledged and answered", sent)
+                .isFalse();
+        assertThat(sent.consumerSequence()).as("consumer sequence").isGreaterThan(client.consumerSequence);
+        boolean isNext = sent.consumerSequence() == client.consumerSequence + 1;
+        assertThat(isNext || client.term != log.term)
+                .as("%s follows without a gap", sent)
+                .isTrue();
+        boolean isRepeated = !client.received.add(sequence);
+        if (isRepeated) {
+            assertThat(client.hasAcks() ? sent.deliveries() > 1 : !isNext || sequence > client.lastNew)
+                    .as("%s shows that it is repeated", sent)
+                    .isTrue();
+        }
+        if (sent.deliveries() == 1) {
+            assertThat(sequence > client.lastNew || client.term != log.term)
+                    .as("%s is in order", sent)
+                    .isTrue();
+            client.lastNew = sequence;
+        }
+        if (leader.isUpToDate()) {
+            checkAgainstStream(client, sent);
+        }
+        client.lastNew = client.term == log.term || sent.deliveries() == 1 ? client.lastNew : 0;
+        client.consumerSequence = sent.consumerSequence();
+        client.term = log.term;
+        if (client.hasAcks()) {
+            client.unacknowledged.add(sequence);
+        }
+    }
+
+    private void checkAgainstStream(Client client, Sent sent) {
+        StreamContent content = log.content();
+        assertThat(content.contains(sent.sequence())).as("%s is stored", sent).isTrue();
+        if (sent.deliveries() == 1 && sent.sequence() + 1 >= client.start) {
+            long following = sent.sequence() < content.last()
+                    ? content.count(client.filter, sent.sequence() + 1, Work.unlimited())
+                    : 0;
+            assertThat(sent.pending()).as("the messages after %s", sent).isEqualTo(following);
+        }
+    }
+
+    /** A leader that stays, and clients that acknowledge: in the end everybody has everything, and retention has removed it. */
+    private void finish() {
+        if (report != null) {
+            report.accept(true);
+        }
+        for (int rounds = 0;
+                clients.values().stream()
+                        .map(client -> leader.info(client.name))
+                        .anyMatch(info -> info.getNumPending() + info.getNumAckPending() > 0);
+                rounds++) {
+            assertThat(rounds).as("rounds of acks").isLessThan(2_000);
+            log.nowNanos += ACK_WAIT_NANOS / 4;
+            for (Client client : clients.values()) {
+                pull(client);
+                leader.runUntilIdle();
+                List<Long> all = List.copyOf(client.unacknowledged);
+                client.unacknowledged.clear();
+                all.forEach(sequence -> acknowledge(client, sequence));
+            }
+            leader.beginReport().accept(true);
+        }
+        leader.beginReport().accept(true);
+        leader.runUntilIdle();
+        log.published.forEach(this::checkOutcome);
+    }
+
+    private void checkOutcome(long sequence, StreamLog.Stored message) {
+        boolean isStored = log.content().contains(sequence);
+        boolean isOwed = retention == Retention.LIMITS ? isStored : !deleted.contains(sequence);
+        boolean isWanted = false;
+        for (Client client : clients.values()) {
+            if (client.matches(message) && sequence >= client.start) {
+                isWanted = true;
+                boolean isDone = client.received.contains(sequence) || client.confirmed.contains(sequence);
+                assertThat(isDone || !isOwed)
+                        .as("%s has received %d", client.name, sequence)
+                        .isTrue();
+            }
+        }
+        if (retention == Retention.INTEREST || (retention == Retention.WORKQUEUE && isWanted)) {
+            assertThat(isStored).as("%d is still stored", sequence).isFalse();
+        }
+    }
+}
