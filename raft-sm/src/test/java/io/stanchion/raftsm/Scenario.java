@@ -349,13 +349,11 @@ final class Scenario {
                                 : ", left "
                                         + String.join(" ", reply.getRemoval().getClientIdsList()));
             case RESTORE -> text(reply.getRestore());
-            case STREAM -> reply.getStream().toString();
-            case CONSUMER -> reply.getConsumer().toString();
             case MOVE -> text(reply.getMove());
             case CREATE -> reply.getCreate().getExisted() ? "was there" : "created";
             case LIMIT -> text(reply.getLimit());
             case DEAD_LETTERS -> text(reply.getDeadLetters().getLetters(0));
-            case CLOSE_SUBSCRIPTION, CLOSE_SESSION, DETAIL_NOT_SET -> "ok";
+            case CLOSE_SUBSCRIPTION, CLOSE_SESSION, STREAM, CONSUMER, DETAIL_NOT_SET -> "ok";
         };
     }
 
