@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery;
 
-import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.node.delivery.jetstream.JetStreamPorts;
+import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.Query;
