@@ -23,6 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ public final class Leadership implements AutoCloseable {
     private volatile LeaderSettings settings;
     private volatile BooleanSupplier mayBegin = () -> true;
 
-    private volatile @Nullable JetStreamPorts jetStream;
+    private volatile @Nullable Supplier<JetStreamPorts> jetStreamPorts;
     private final Lock lock = new ReentrantLock();
 
     // Guarded by the lock. The effective settings are derived from these fields.
@@ -68,9 +69,9 @@ public final class Leadership implements AutoCloseable {
         mayBegin = condition;
     }
 
-    /** Each later term serves the consumers of JetStream. */
-    public void serveJetStream(JetStreamPorts served) {
-        jetStream = served;
+    /** Each later term serves the consumers of JetStream. It gets the ports when it begins, because they belong to the database that is open then. */
+    public void serveJetStream(Supplier<JetStreamPorts> served) {
+        jetStreamPorts = served;
     }
 
     /** This node leads, and everything of earlier terms is applied. Called on the apply thread. */
@@ -78,9 +79,9 @@ public final class Leadership implements AutoCloseable {
         LeaderSettings known = settings;
         LeaderTerm begun = new LeaderTerm(term, known, ports);
         begun.beginOnlyIf(mayBegin);
-        JetStreamPorts served = jetStream;
+        Supplier<JetStreamPorts> served = jetStreamPorts;
         if (served != null) {
-            begun.deliveries().serveJetStream(served);
+            begun.deliveries().serveJetStream(served.get());
         }
         end(current.getAndSet(begun));
         if (!known.equals(settings)) {

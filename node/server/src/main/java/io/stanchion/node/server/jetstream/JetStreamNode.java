@@ -9,6 +9,7 @@ import io.stanchion.node.calls.CallForwarder;
 import io.stanchion.node.calls.CallServer;
 import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.delivery.jetstream.JetStreamPorts;
 import io.stanchion.node.task.PeriodicTask;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.Advisory;
@@ -72,8 +73,11 @@ public final class JetStreamNode implements AutoCloseable {
                 parts.links().process() << CALL_NUMBER_BITS);
         configured.follow(parts.gateway().authenticator().jwtVerifier());
         parts.links().onLeaderFrames(this::onFrame);
-        // CONSUMERS parts.leadership().serveJetStream(new JetStreamPorts(account ->
-        // parts.accounts().named(account).router(), parts.machine()::streams, this::publish));
+        parts.leadership()
+                .serveJetStream(() -> new JetStreamPorts(
+                        account -> parts.accounts().named(account).router(),
+                        parts.machine().streams(),
+                        this::publish));
     }
 
     private JetStreamService newService(Account account) {
@@ -89,7 +93,7 @@ public final class JetStreamNode implements AutoCloseable {
     }
 
     /** Sends an advisory to the subscribers in an account. */
-    void publish(String account, Advisory advisory) {
+    private void publish(String account, Advisory advisory) {
         JetStreamService service = catalog.services().get(account);
         if (service != null) {
             service.publish(advisory);

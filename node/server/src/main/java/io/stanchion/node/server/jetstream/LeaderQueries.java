@@ -55,7 +55,7 @@ final class LeaderQueries implements LeaderWork {
 
     @Override
     public boolean onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
-        return leadership.execute(() -> {}); // CONSUMERS leadership.onConsumerRequest(account, request, onReply);
+        return leadership.onConsumerRequest(account, request, onReply);
     }
 
     @Override
@@ -66,19 +66,14 @@ final class LeaderQueries implements LeaderWork {
         } else if (stream == null || (query.getMessage().getDirect() && !stream.getAllowDirect())) {
             onReply.accept(failure(JetStreamError.STREAM_NOT_FOUND.toProto()));
         } else if (query.hasConsumerInfo() || query.hasConsumers()) {
-            return queryConsumers(account, query, reply -> onReply.accept(withCluster(reply.toBuilder())));
+            return leadership.queryConsumers(account, query, reply -> onReply.accept(withCluster(reply.toBuilder())));
         } else if (!query.getStepDown().getConsumer().isEmpty()) {
             return requireConsumer(account, query, onReply, readLater);
         } else if (stream.getRetention() != StreamConfig.Retention.LIMITS) {
-            return leadership.execute(readLater); /* CONSUMERS afterAcksCommitted */ // they remove messages
+            return leadership.afterAcksCommitted(readLater); // they remove messages
         } else {
             readLater.run();
         }
-        return true;
-    }
-
-    private boolean queryConsumers(String account, Query query, Consumer<QueryReply> onReply) { // CONSUMERS
-        onReply.accept(failure(JetStreamError.CONSUMER_NOT_FOUND.with(account + query.getStream())));
         return true;
     }
 
@@ -87,7 +82,7 @@ final class LeaderQueries implements LeaderWork {
                 .setConsumerInfo(ConsumerQuery.newBuilder()
                         .setName(stepDown.getStepDown().getConsumer()))
                 .build();
-        return queryConsumers(account, info, reply -> {
+        return leadership.queryConsumers(account, info, reply -> {
             if (reply.hasError()) {
                 onFailure.accept(reply);
             } else {
