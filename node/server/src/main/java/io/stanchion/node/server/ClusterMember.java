@@ -25,6 +25,7 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.digest.ReplicaComparison;
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.peer.WallClock;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
@@ -68,6 +69,7 @@ final class ClusterMember {
     private final LatencyMonitor latencyMonitor;
     private final MembershipTask attendance;
     private final ReplicaReports reports;
+    private final long startNanos = WallClock.nanos();
 
     /** Builds all components without starting them. */
     ClusterMember(
@@ -109,10 +111,10 @@ final class ClusterMember {
                 TimeUnit.MILLISECONDS.toNanos(config.cluster().compareMillis()),
                 System::nanoTime);
         this.level = new FeatureLevelUpgrader(
-                this::members,
+                this::membersForLevel,
                 links::peerVersion,
                 replica.machine()::featureLevel,
-                replica.group()::allMembersRespond, // a member that cannot open its data must be able to go back
+                this::mayRaiseLevel,
                 (command, onAnswer) ->
                         replica.log().append(ReplicatedLog.NO_CHANNEL, command, reply -> onAnswer.run()));
         this.latencyMonitor = closeStack.add(
@@ -261,6 +263,23 @@ final class ClusterMember {
         everySecond(
                 "watching the heaps of the members",
                 new ClusterMemoryBudget(this::members, links::peerVersion, onChange)::poll);
+    }
+
+    /** A member that cannot open its data must be able to go back to its version. */
+    private boolean mayRaiseLevel() {
+        return replica.group().allMembersRespond() || (replica.raft().isLeaderReady() && isNewWithJetStream());
+    }
+
+    private List<String> membersForLevel() {
+        boolean isNew = isNewWithJetStream();
+        return members().stream()
+                .filter(id -> !isNew || id.equals(config.cluster().nodeId()) || links.isConnected(id))
+                .toList();
+    }
+
+    /** A cluster that was founded while this node ran serves JetStream with any majority. Its absent members have no data to lose. */
+    private boolean isNewWithJetStream() {
+        return config.jetStream().isOn() && replica.machine().view().foundedNanos() >= startNanos;
     }
 
     private List<String> members() {
