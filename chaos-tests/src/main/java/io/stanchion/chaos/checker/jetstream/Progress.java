@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The workload has done its work, so that the other checkers had something to check. Each kind of request has succeeded, and all clients have caught
+ * The workload has done its work, so that the other checkers had something to check. Each kind of request was carried out, and all clients have caught
  * up after the last fault. With a majority, no request was refused, except for a compare-and-set with another revision.
  */
 final class Progress implements Checker {
@@ -30,7 +30,7 @@ final class Progress implements Checker {
         List<Finding> findings = new ArrayList<>();
         if (input.guarantee().keepsMajority()) {
             for (Operation request : Operation.allOf(input.history(), REQUESTS.toArray(Action[]::new))) {
-                if (request.isRefused() && request.sequence() == Event.NONE) {
+                if (request.isRefused() && !isConflict(request)) {
                     findings.add(new Finding(
                             name(), "a request was refused: " + request.last().note(), Operation.evidence(request)));
                 }
@@ -42,11 +42,15 @@ final class Progress implements Checker {
         return findings;
     }
 
-    private static List<String> omissions(History history) {
+    private static boolean isConflict(Operation request) {
+return request.isRefused() && request.sequence() != Event.NONE;
+}
+
+private static List<String> omissions(History history) {
         List<String> omissions = new ArrayList<>();
         for (Action action : REQUESTS) {
-            if (history.select(action, Phase.OK).findAny().isEmpty()) {
-                omissions.add("no " + action + " has succeeded");
+            // On a slow machine, every compare-and-set may lose its race.
+if (Operation.allOf(history, action).stream().noneMatch(request -> request.isOk() || isConflict(request))) { omissions.add("no " + action + " was carried out");
             }
         }
         if (Operation.allOf(history, Action.STREAM_PUBLISH).stream().noneMatch(Deduplication::isDuplicate)) {

@@ -6,7 +6,7 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.MessageStamp;
-import java.net.HttpURLConnection;
+
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
@@ -63,7 +63,7 @@ final class Recorder {
          */
         void fail(Exception problem) {
             boolean isRefused = problem instanceof JetStreamApiException refusal
-                    && refusal.getErrorCode() != HttpURLConnection.HTTP_UNAVAILABLE;
+                    && !refusal.getErrorDescription().contains("temporarily unavailable");
             if (isRefused || !stopped.get()) {
                 append(isRefused ? Phase.FAIL : Phase.INFO, event -> event.withNote(problem.toString()));
             }

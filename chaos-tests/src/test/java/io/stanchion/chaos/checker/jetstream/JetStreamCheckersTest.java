@@ -59,11 +59,11 @@ class JetStreamCheckersTest {
         assertThat(JetStreamCheckers.check(new HistoryFixture().input()))
                 .map(Finding::what)
                 .contains(
-                        "no STREAM_PUBLISH has succeeded",
-                        "no STREAM_ACK has succeeded",
-                        "no KV_GET has succeeded",
-                        "no KV_PUT has succeeded",
-                        "no KV_UPDATE has succeeded",
+                        "no STREAM_PUBLISH was carried out",
+                        "no STREAM_ACK was carried out",
+                        "no KV_GET was carried out",
+                        "no KV_PUT was carried out",
+                        "no KV_UPDATE was carried out",
                         "no publish was answered as a duplicate",
                         "push-1 has delivered nothing",
                         "only 0 of 3 clients have caught up after the load");
