@@ -32,6 +32,7 @@ final class WaitingPulls implements Receivers {
     private final Deque<Pull> pulls = new ArrayDeque<>();
     private long demand;
     private long nextTimer = Long.MAX_VALUE;
+private long checkedNanos;
 
     /** No request could take a message in the last turn. The timer tries again. */
     private boolean isBlocked;
@@ -81,7 +82,7 @@ final class WaitingPulls implements Receivers {
 
     /** Whether fewer than {@code max} requests wait, without those whose client is gone. */
     boolean hasRoom(long max, long nowNanos) {
-        if (max > 0 && pulls.size() >= max) {
+        if (max > 0 && pulls.size() >= max && nowNanos - checkedNanos >= TIMER_NANOS_PER_PULL * pulls.size()) {
             onTimer(nowNanos);
         }
         return max <= 0 || pulls.size() < max;
@@ -215,7 +216,8 @@ final class WaitingPulls implements Receivers {
     @Override
     public void onTimer(long nowNanos) {
         isBlocked = false;
-        long next = nowNanos + CHECK_NANOS;
+        checkedNanos = nowNanos;
+long next = nowNanos + CHECK_NANOS;
         for (int left = pulls.size(); left > 0; left--) {
             Pull pull = pulls.remove();
             Destination.Reach reach = reach(pull);
