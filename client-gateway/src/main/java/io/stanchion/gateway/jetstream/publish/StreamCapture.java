@@ -4,6 +4,7 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import io.stanchion.gateway.jetstream.json.ApiException;
@@ -75,6 +76,20 @@ public final class StreamCapture implements Subscriber {
         if (hasChangedSubjects && isRepeated(message)) {
             return true;
         }
+        if (RequestInfoHeader.isIn(message)) {
+            Message original = RequestInfoHeader.remove(message);
+            try {
+                store(original);
+            } finally {
+                original.content().release();
+            }
+        } else {
+            store(message);
+        }
+        return true;
+    }
+
+    private void store(Message message) {
         ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
             PublishConditions.Builder conditions =
@@ -91,7 +106,6 @@ public final class StreamCapture implements Subscriber {
                 context.responses().send(ackTo, acks.refused(e.error()));
             }
         }
-        return true;
     }
 
     /** During an update, a message can match both an old subject and a new one. The router then delivers the same object twice. */

@@ -1,6 +1,7 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.node.delivery.jetstream.JetStreamPorts;
+import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.Query;
@@ -22,6 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,12 +38,13 @@ public final class Leadership implements AutoCloseable {
     private volatile LeaderSettings settings;
     private volatile BooleanSupplier mayBegin = () -> true;
 
-    private volatile @Nullable JetStreamPorts jetStream;
+    private volatile @Nullable Supplier<JetStreamPorts> jetStreamPorts;
     private final Lock lock = new ReentrantLock();
 
     // Guarded by the lock. The effective settings are derived from these fields.
     private LeaderSettings configured;
     private long memoryCapBytes = Long.MAX_VALUE;
+    private JetStreamSettings jetStream = JetStreamSettings.getDefaultInstance();
 
     private final AtomicReference<@Nullable LeaderTerm> current = new AtomicReference<>();
 
@@ -66,9 +69,9 @@ public final class Leadership implements AutoCloseable {
         mayBegin = condition;
     }
 
-    /** Each later term serves the consumers of JetStream. */
-    public void serveJetStream(JetStreamPorts served) {
-        jetStream = served;
+    /** Each later term serves the consumers of JetStream. It gets the ports when it begins, because they belong to the database that is open then. */
+    public void serveJetStream(Supplier<JetStreamPorts> served) {
+        jetStreamPorts = served;
     }
 
     /** This node leads, and everything of earlier terms is applied. Called on the apply thread. */
@@ -76,9 +79,9 @@ public final class Leadership implements AutoCloseable {
         LeaderSettings known = settings;
         LeaderTerm begun = new LeaderTerm(term, known, ports);
         begun.beginOnlyIf(mayBegin);
-        JetStreamPorts served = jetStream;
+        Supplier<JetStreamPorts> served = jetStreamPorts;
         if (served != null) {
-            begun.deliveries().serveJetStream(served);
+            begun.deliveries().serveJetStream(served.get());
         }
         end(current.getAndSet(begun));
         if (!known.equals(settings)) {
@@ -98,7 +101,7 @@ public final class Leadership implements AutoCloseable {
         lock.lock();
         try {
             configured = changed;
-            use(changed.withMemoryCap(memoryCapBytes));
+            use(effective());
         } finally {
             lock.unlock();
         }
@@ -109,7 +112,7 @@ public final class Leadership implements AutoCloseable {
         lock.lock();
         try {
             memoryCapBytes = bytes;
-            LeaderSettings capped = configured.withMemoryCap(bytes);
+            LeaderSettings capped = effective();
             if (!capped.equals(settings)) {
                 log.info(
                         "STREAM: the heaps of the nodes have changed max_memory to {} MB",
@@ -119,6 +122,23 @@ public final class Leadership implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Adds JetStream to the settings, like {@link #reconfigure}. The cluster must have its feature level. */
+    public void configureJetStream(JetStreamSettings changed) {
+        lock.lock();
+        try {
+            if (!changed.equals(jetStream)) {
+                jetStream = changed;
+                use(effective());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private LeaderSettings effective() {
+        return configured.withMemoryCap(memoryCapBytes).withJetStream(jetStream);
     }
 
     private void use(LeaderSettings changed) {

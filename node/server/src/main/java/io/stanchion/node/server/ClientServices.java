@@ -4,7 +4,6 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Requests;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
@@ -12,8 +11,6 @@ import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WarmUp;
-import io.stanchion.gateway.security.JwtVerifier;
-import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
@@ -27,6 +24,8 @@ import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.admin.NodeStatusCollector;
 import io.stanchion.node.admin.OldServerCheck;
 import io.stanchion.node.admin.StoredMessages;
+import io.stanchion.node.calls.CallContext;
+import io.stanchion.node.calls.FollowerAnswers;
 import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.DrainBarrier;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
@@ -42,13 +41,14 @@ import io.stanchion.node.delivery.acks.AckForwarder;
 import io.stanchion.node.delivery.deadletter.DeadLetterRules;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.peer.AdminCalls;
-import io.stanchion.node.resolver.AccountImports;
+import io.stanchion.node.raft.Voters;
 import io.stanchion.node.resolver.AccountResolver;
-import io.stanchion.node.resolver.ClaimReplies;
 import io.stanchion.node.server.external.ClientAccess;
 import io.stanchion.node.server.external.ExternalClientAccess;
 import io.stanchion.node.server.external.LinkedPartitionAccess;
 import io.stanchion.node.server.external.PartitionClaim;
+import io.stanchion.node.server.jetstream.JetStreamNode;
+import io.stanchion.node.server.jetstream.JetStreamParts;
 import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.task.PeriodicTask;
 import io.stanchion.proto.LargeRecord;
@@ -60,7 +60,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -81,7 +80,6 @@ final class ClientServices {
     private static final int FRAMES_BITS = 20;
 
     private static final long ACKS_POLL_MILLIS = 250;
-    private static final long IMPORTS_POLL_MILLIS = 1_000;
 
     private final NodeConfig config;
     private final LocalReplica replica;
@@ -92,8 +90,6 @@ final class ClientServices {
 
     /** Completes when the classes behind the client port are loaded, if the first client should not wait for them. */
     private volatile CompletableFuture<Void> warmUp = CompletableFuture.completedFuture(null);
-
-    private volatile Set<String> configuredAccounts;
 
     /** The accounts with streaming, excluding the home account. */
     private volatile Set<String> moreStreaming;
@@ -111,14 +107,10 @@ final class ClientServices {
 
     private final NatsServer gateway;
 
-    /** The router of the system account. */
-    private final Router system;
+    private final ClientAccounts clientAccounts;
 
-    /** Null unless this node's NATS server has started in operator mode. */
-    private final @Nullable AccountResolver resolver;
-
-    /** Used in operator mode. */
-    private final AccountImports imports;
+    /** Null if JetStream is off. */
+    private final @Nullable JetStreamNode jetStream;
 
     private final Leadership leadership;
     private final ReplicaRole role;
@@ -142,11 +134,11 @@ final class ClientServices {
             CloseStack closeStack)
             throws IOException, InterruptedException {
         this.config = config;
-        this.configuredAccounts = Set.copyOf(config.accounts().rules().keySet());
+
         this.moreStreaming = config.accounts().moreStreaming();
         this.deadLetters = ComponentConfigs.leader(config).deadLetters();
         this.admin = config.admin();
-        this.system = accounts.system().router();
+
         this.replica = replica;
         this.timers = timers;
         this.closeStack = closeStack;
@@ -157,7 +149,7 @@ final class ClientServices {
                 replica.raft()::leader,
                 links,
                 this::leadership,
-                term -> accounts.onNewTerm(Term.of(term)),
+                term -> onNewTerm(accounts, term),
                 this::clientsIn,
                 Timers.of(timers),
                 links.process() << FRAMES_BITS);
@@ -182,7 +174,7 @@ final class ClientServices {
                     (admitting, factory) -> newService(QualifiedName.HOME, admitting, () -> true, factory));
             this.own = null;
             this.gateway = NatsServer.withoutClients(config.gateway(), accounts);
-            this.resolver = null;
+
         } else {
             Router home = accounts.named(config.accounts().streaming()).router();
             PartitionClaim claim = partition.claimOverLinks(config, home, closeStack);
@@ -194,10 +186,9 @@ final class ClientServices {
             this.access = claim == null ? own : new LinkedPartitionAccess(own, claim, home);
             this.gateway =
                     NatsServer.prepare(config.gateway(), accounts, replica.log()::isSaturated, links::isComplete);
-            this.resolver = newResolver(dataDirectory);
         }
-        this.imports = new AccountImports(gateway::change);
-        followOperators();
+        this.clientAccounts = new ClientAccounts(
+                config, dataDirectory, gateway, accounts.system().router());
         this.leadership = closeStack.add("leadership", newLeadership(member));
         this.inventory = new Inventory(
                 replica.machine().view(),
@@ -206,6 +197,7 @@ final class ClientServices {
                 new ClientLocator(config.cluster().nodeId(), paths),
                 this::logNanos);
         this.role = new ReplicaRole(lines, leadership, replica, access);
+        this.jetStream = newJetStream(accounts, links, member, reports);
         reports.register(role);
         replica.log().onSaturationEnded(gateway::resumePublishers);
         links.onClientAddresses(gateway::advertise);
@@ -225,11 +217,45 @@ final class ClientServices {
         gateway.orderBy(barrier);
     }
 
-    private @Nullable AccountResolver newResolver(Path dataDirectory) throws IOException {
-        ClaimReplies replies = new ClaimReplies(gateway.serverName(), gateway.serverId());
-        return gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator
-                ? AccountResolver.open(config.accounts(), dataDirectory, jwtAuthenticator, system, replies)
-                : null;
+    private @Nullable JetStreamNode newJetStream(
+            Accounts accounts, ClusterLinks links, ClusterMember member, ReplicaEvents reports) {
+        CallContext calls = new CallContext(
+                config.cluster().nodeId(),
+                links,
+                replica.raft()::leader,
+                replica.raft()::term,
+                new Voters(replica.raft())::areQuorum,
+                replica.machine()::appliedIndex,
+                Timers.of(timers),
+                System::nanoTime);
+        boolean isOn = config.jetStream().isOn();
+        links.onLeaderFrames(new FollowerAnswers(calls, () -> isOn && role.isOpen())::onFrame);
+        if (!isOn) {
+            return null;
+        }
+        JetStreamNode node = new JetStreamNode(
+                config,
+                new JetStreamParts(
+                        accounts,
+                        gateway,
+                        links,
+                        replica.machine(),
+                        replica.raft(),
+                        replica.group(),
+                        replica.log(),
+                        leadership,
+                        calls,
+                        member.reports()::onLeaderFault));
+        reports.register(node);
+        return node;
+    }
+
+    /** Called before this node answers the request of a new leader for its acks. */
+    private void onNewTerm(Accounts accounts, long term) {
+        accounts.onNewTerm(Term.of(term));
+        if (jetStream != null) {
+            jetStream.resendCalls();
+        }
     }
 
     private AccountBuses newPaths(Accounts accounts) {
@@ -326,21 +352,17 @@ final class ClientServices {
     void start() {
         closeStack.add("last acks", acks.uncommitted()); // after the clients are gone
         closeStack.add("streaming service", access).start();
-        closeStack.add("gateway", gateway);
-        if (resolver != null) {
-            closeStack.add("requests for accounts", resolver).start(timers);
+        if (jetStream != null) {
+            closeStack.add("JetStream", jetStream).start(timers);
         }
+        closeStack.add("gateway", gateway);
+        clientAccounts.start(timers, closeStack);
         var unused = timers.scheduleWithFixedDelay(
                 new PeriodicTask("sending acks again", acks.uncommitted()::resendOverdue),
                 ACKS_POLL_MILLIS,
                 ACKS_POLL_MILLIS,
                 TimeUnit.MILLISECONDS);
         var unusedToo = timers.scheduleWithFixedDelay(
-                new PeriodicTask("ending expired imports", () -> imports.expireActivations(Instant.now())),
-                IMPORTS_POLL_MILLIS,
-                IMPORTS_POLL_MILLIS,
-                TimeUnit.MILLISECONDS);
-        var unusedAsWell = timers.scheduleWithFixedDelay(
                 new PeriodicTask("watching the certificates for clients", () -> gateway.warnOfExpiry(Instant.now())),
                 0,
                 1,
@@ -393,19 +415,13 @@ final class ClientServices {
 
     /** Applies the settings that can change while clients are connected. Any thread. */
     void reconfigure(NodeConfig changed) throws IOException {
-        JwtVerifier before = gateway.authenticator().jwtVerifier();
-        readAccountsFor(changed.gateway().authenticator().jwtVerifier()); // before clients are checked against them
         GatewayConfig running =
                 config.gateway().toBuilder().webSocket(gateway.webSocket()).build();
-        try {
-            gateway.reconfigure(ComponentConfigs.reloaded(running, changed.gateway())); // first, because it may fail
-        } catch (IOException e) {
-            readAccountsFor(before);
-            throw e;
-        }
+        clientAccounts.reconfigure(
+                ComponentConfigs.reloaded(running, changed.gateway()),
+                changed.accounts().rules());
         admin = admin.reloaded(changed.admin());
-        followOperators();
-        reconfigure(changed.accounts().rules());
+        reconfigureJetStream(changed);
         serveMore(changed.accounts());
     }
 
@@ -419,26 +435,27 @@ final class ClientServices {
         own.addAccounts(all);
     }
 
-    private void readAccountsFor(@Nullable JwtVerifier tokens) throws IOException {
-        if (resolver != null) {
-            resolver.change(tokens);
+    /** Applies the limits and the accounts of JetStream. Any thread. */
+    void reconfigureJetStream(NodeConfig changed) {
+        if (jetStream != null) {
+            jetStream.reconfigure(changed.jetStream());
         }
     }
 
-    /** Does nothing if the accounts are in the configuration. */
-    private void followOperators() {
-        if (gateway.authenticator().jwtVerifier() instanceof JwtAuthenticator jwtAuthenticator) {
-            imports.follow(jwtAuthenticator);
-        }
+    /** Why JetStream is configured but not served, in a few words; empty otherwise. Any thread. */
+    String jetStreamUnreadyReason() {
+        return jetStream == null ? "" : jetStream.unreadyReason();
     }
 
-    /** Accounts that were removed from the configuration remain, without clients. */
-    private void reconfigure(Map<String, AccountRules> rules) {
-        configuredAccounts.stream()
-                .filter(name -> !rules.containsKey(name))
-                .forEach(name -> gateway.change(name, AccountRules.NONE));
-        rules.forEach(gateway::change);
-        configuredAccounts = Set.copyOf(rules.keySet());
+    /** Whether no response is waiting for a reconnecting client. */
+    boolean hasAnsweredAll() {
+        return access.hasAnsweredAll() && (jetStream == null || jetStream.hasAnsweredAll());
+    }
+
+    /** Null if JetStream is off. */
+    @Nullable
+    JetStreamNode jetStream() {
+        return jetStream;
     }
 
     MessageBus bus() {
@@ -460,7 +477,7 @@ final class ClientServices {
 
     @Nullable
     AccountResolver resolver() {
-        return resolver;
+        return clientAccounts.resolver();
     }
 
     NatsServer gateway() {
