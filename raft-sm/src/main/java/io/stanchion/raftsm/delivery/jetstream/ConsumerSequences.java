@@ -94,10 +94,10 @@ final class ConsumerSequences {
     /** The consumer sequence before the first delivery of the oldest pending message. */
     long floor(PendingMessages pending) {
         if (pending.isEmpty()) {
-firstDeliveries.clear();
-pruneAtSize = PRUNED_SIZE_MIN;
-}
-knownFloor = pending.isEmpty() ? last : Math.max(knownFloor, firstOf(pending.first()) - 1);
+            firstDeliveries.clear();
+            pruneAtSize = PRUNED_SIZE_MIN;
+        }
+        knownFloor = pending.isEmpty() ? last : Math.max(knownFloor, firstOf(pending.first()) - 1);
         return knownFloor;
     }
 }

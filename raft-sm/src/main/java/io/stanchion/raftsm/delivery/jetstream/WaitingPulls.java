@@ -32,7 +32,7 @@ final class WaitingPulls implements Receivers {
     private final Deque<Pull> pulls = new ArrayDeque<>();
     private long demand;
     private long nextTimer = Long.MAX_VALUE;
-private long checkedNanos;
+    private long checkedNanos;
 
     /** No request could take a message in the last turn. The timer tries again. */
     private boolean isBlocked;
@@ -217,7 +217,7 @@ private long checkedNanos;
     public void onTimer(long nowNanos) {
         isBlocked = false;
         checkedNanos = nowNanos;
-long next = nowNanos + CHECK_NANOS;
+        long next = nowNanos + CHECK_NANOS;
         for (int left = pulls.size(); left > 0; left--) {
             Pull pull = pulls.remove();
             Destination.Reach reach = reach(pull);
