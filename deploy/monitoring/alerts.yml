@@ -214,6 +214,82 @@ groups:
             Consumer {{ $labels.consumer }} of channel {{ $labels.channel }} fails on messages: they were delivered as often as dead_letters
             allows, and are no longer delivered. Run "stanchion explain {{ $labels.channel }} {{ $labels.consumer }}" to see where the last one is.
 
+  - name: stanchion-jetstream
+    rules:
+      - alert: StanchionStreamConsumerStuck
+        expr: >-
+          max by (job, account, stream, consumer)
+          (stanchion_stream_consumer_unacknowledged_seconds and stanchion_stream_consumer_online == 1) > 300
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Consumer {{ $labels.consumer }} of stream {{ $labels.stream }} holds messages, and has acknowledged none of them for
+            {{ $value | humanizeDuration }}. Run "stanchion explain '{{ $labels.account }}/{{ $labels.stream }}' {{ $labels.consumer }}" to see why.
+
+      - alert: StanchionStreamConsumerFallsBehind
+        expr: >-
+          max by (job, account, stream, consumer) (
+            stanchion_stream_consumer_lag_seconds > 600
+            and deriv(stanchion_stream_consumer_lag_messages[15m]) > 0
+            and max_over_time(stanchion_stream_consumer_online[15m]) == 1
+          )
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Consumer {{ $labels.consumer }} of stream {{ $labels.stream }} is {{ $value | humanizeDuration }} behind, and falls further
+            behind. Run "stanchion explain '{{ $labels.account }}/{{ $labels.stream }}' {{ $labels.consumer }}" to see what holds it up.
+
+      - alert: StanchionStreamConsumerAbandoned
+        expr: >-
+          max by (job, account, stream, consumer)
+          (stanchion_stream_consumer_lag_seconds and max_over_time(stanchion_stream_consumer_online[1h]) == 0) > 86400
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: >-
+            No client uses consumer {{ $labels.consumer }} of stream {{ $labels.stream }}, and messages have waited for it for
+            {{ $value | humanizeDuration }}. Start its client, or run "nats consumer rm {{ $labels.stream }} {{ $labels.consumer }}"
+            in account {{ $labels.account }} if nobody needs it any more.
+
+      - alert: StanchionStreamMessagesExhausted
+        expr: >-
+          max by (job, account, stream, consumer) (delta(stanchion_stream_consumer_exhausted_messages[15m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Consumer {{ $labels.consumer }} of stream {{ $labels.stream }} fails on messages: they were delivered as often as max_deliver
+            allows, and are no longer delivered. Run "stanchion explain '{{ $labels.account }}/{{ $labels.stream }}' {{ $labels.consumer }}"
+            to see which one was the last.
+
+      - alert: StanchionStreamFillsUp
+        expr: >-
+          max by (job, account, stream) (stanchion_stream_fill_ratio) > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Stream {{ $labels.stream }} of account {{ $labels.account }} has reached {{ $value | humanizePercentage }} of its limit, at which it
+            refuses new messages. Run "stanchion consumers '{{ $labels.account }}/{{ $labels.stream }}'" to see who is behind, or raise the limit.
+
+      - alert: StanchionJetStreamStorageRunsOut
+        expr: >-
+          max by (job, account, storage) (stanchion_jetstream_account_bytes / (stanchion_jetstream_account_max_bytes > 0)) > 0.9
+          or max by (job, storage) (stanchion_jetstream_stored_bytes / (stanchion_jetstream_stored_max_bytes > 0)) > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The streams with storage {{ $labels.storage }} of {{ or $labels.account "all accounts" }} use {{ $value | humanizePercentage }} of
+            their limit, at which they refuse new messages. Run "stanchion streams" to see the largest, or raise the limit in the configuration.
+
   - name: stanchion-resources
     rules:
       - alert: StanchionDiskFull
@@ -309,7 +385,7 @@ groups:
         annotations:
           summary: >-
             {{ $value }} {{ $labels.of }} have no metrics of their own, so no alert can notice their problems.
-            Set metrics_max to a larger value, and restart the nodes. "stanchion durables" always shows all.
+            Set metrics_max to a larger value, and restart the nodes. "stanchion durables" and "stanchion consumers" always show all.
 
       - alert: StanchionSqlDatabaseDown
         expr: max by (job) (stanchion_sql_up) == 0

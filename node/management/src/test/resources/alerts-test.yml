@@ -157,3 +157,30 @@ tests:
       - expr: count(ALERTS{alertname="StanchionStreamingMemoryRunsOut",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: "{}", value: 1}]
+
+  - name: a consumer of a stream is stuck only while a client uses it, and a limit of 0 is none
+    interval: 1m
+    input_series:
+      - series: stanchion_stream_consumer_unacknowledged_seconds{job="stanchion",account="A",stream="S",consumer="hung"}
+        values: 0+60x20
+      - series: stanchion_stream_consumer_online{job="stanchion",account="A",stream="S",consumer="hung"}
+        values: 1x20
+      - series: stanchion_stream_consumer_unacknowledged_seconds{job="stanchion",account="A",stream="S",consumer="gone"}
+        values: 0+60x20
+      - series: stanchion_stream_consumer_online{job="stanchion",account="A",stream="S",consumer="gone"}
+        values: 0x20
+      - series: stanchion_jetstream_account_bytes{job="stanchion",account="A",storage="file"}
+        values: 95x20
+      - series: stanchion_jetstream_account_max_bytes{job="stanchion",account="A",storage="file"}
+        values: 100x20
+      - series: stanchion_jetstream_stored_bytes{job="stanchion",storage="file"}
+        values: 95x20
+      - series: stanchion_jetstream_stored_max_bytes{job="stanchion",storage="file"}
+        values: 0x20
+    promql_expr_test:
+      - expr: count by (consumer) (ALERTS{alertname="StanchionStreamConsumerStuck",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{consumer="hung"}', value: 1}]
+      - expr: count by (account) (ALERTS{alertname="StanchionJetStreamStorageRunsOut",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{account="A"}', value: 1}]

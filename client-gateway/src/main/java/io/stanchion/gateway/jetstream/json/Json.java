@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream.json;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -78,7 +79,12 @@ public final class Json {
                 .orElse("expected one object");
     }
 
-    /** One object with a field {@code type}, followed by the components of all parts. */
+    /** A record as a tree, for documents that contain it. */
+public static ObjectNode tree(Record content) {
+    return MAPPER.valueToTree(content);
+}
+
+/** One object with a field {@code type}, followed by the components of all parts. */
     public static byte[] write(String type, Record... parts) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json = MAPPER.createGenerator(bytes)) {

@@ -66,7 +66,8 @@ public final class AdminService {
             }
             return adminCommands.perform(request).toBuilder().setNodeId(nodeId).build();
         } catch (AdminException e) {
-            return refusal(e.kind(), String.valueOf(e.getMessage()));
+            String reason = String.valueOf(e.getMessage());
+return refusal(e.kind(), e.kind() == Refused.UNKNOWN ? adminQueries.withStreamHint(request, reason) : reason);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return refusal(Refused.UNAVAILABLE, "node " + nodeId + " is stopping; ask another one");

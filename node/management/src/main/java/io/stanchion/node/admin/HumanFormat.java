@@ -54,7 +54,7 @@ public final class HumanFormat {
     }
 
     /** Quotes a name as a shell argument. Clients choose names, and an operator may copy the command. */
-    static String argument(String name) {
+    public static String argument(String name) {
         return PLAIN.matcher(name).matches() ? name : "'" + name.replace("'", "'\\''") + "'";
     }
 

@@ -38,6 +38,7 @@ public final class Pages {
             <a href="/leafz">Leaf nodes</a><br>
             <a href="/subsz">Subscriptions</a><br>
             <a href="/accountz">Accounts</a><br>
+            <a href="/jsz">JetStream</a><br>
             <a href="/healthz">Health</a><br>
             <a href="/streaming">Streaming</a><br>
             <a href="/metrics">Metrics</a><br>
@@ -83,7 +84,12 @@ public final class Pages {
         return orReason(path, new Query(parameters));
     }
 
-    Page get(RequestTarget target) {
+    /** As {@link #find}, for the JetStream details of one account. HTTP has no such page. */
+public Page jetStreamAccount(Map<String, String> parameters) {
+    return orReason(() -> onceApplied(() -> server.jetStreamAccount(new Query(parameters))));
+}
+
+Page get(RequestTarget target) {
         Page page = orReason(target.path(), target.query());
         if (page.status() != Page.NOT_FOUND) {
             requests.computeIfAbsent(target.path(), unused -> new LongAdder()).increment();
@@ -95,9 +101,15 @@ public final class Pages {
         return page.isJson() && CALLBACK.matcher(callback).matches() ? page.calling(callback) : page;
     }
 
-    private Page orReason(String path, Query query) {
-        try {
-            return find(path, query);
+    private interface Source {
+    Page get() throws BadQueryException;
+}
+
+private Page orReason(String path, Query query) {
+    return orReason(() -> find(path, query));
+}
+
+private static Page orReason(Source page) { try { return page.get();
         } catch (BadQueryException e) {
             return Page.text(Page.BAD_REQUEST, "text/plain", e.reason());
         }
@@ -117,7 +129,7 @@ public final class Pages {
             case "/leafz" -> network.leafs(query);
             case "/accountz" -> accounts.accounts(query);
             case "/accstatz" -> traffic.accounts(query);
-            case "/jsz" -> server.jetStream();
+            case "/jsz" -> node.jetStream().isEmpty() ? server.jetStream(query) : onceApplied(() -> server.jetStream(query));
             case "/streaming", "/streaming/" -> withBasePath(streaming.index());
             case "/streaming/serverz" -> streaming.server(); // old readiness probes ask it, before there is a leader
             case "/streaming/storez" -> onceApplied(streaming::store);
@@ -145,7 +157,7 @@ public final class Pages {
      * Before a node has applied its log, messages would seem to be lost. The reason is not JSON: prometheus-nats-exporter ignores the
      * status of a response, and would take any JSON for a server without messages.
      */
-    private Page onceApplied(Supplier<Page> page) {
+    private Page onceApplied(Source page) throws BadQueryException {
         String reason = node.outdatedReason();
         return reason.isEmpty()
                 ? page.get()

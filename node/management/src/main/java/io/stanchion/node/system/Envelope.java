@@ -1,5 +1,6 @@
 package io.stanchion.node.system;
 
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.node.monitor.page.JsonPage;
@@ -15,6 +16,9 @@ final class Envelope {
     private final InstantSource clock;
     private final AtomicLong sequence = new AtomicLong();
     private volatile String cluster;
+
+/** Null if JetStream is off; empty if it has no domain. */
+private volatile @Nullable String jetStreamDomain;
 
     Envelope(NodeInfo nodeInfo, InstantSource clock) {
         this.nodeInfo = nodeInfo;
@@ -76,9 +80,11 @@ final class Envelope {
         json.writeStringField("host", nodeInfo.clients().host());
         json.writeStringField("id", nodeInfo.names().serverId());
         JsonPage.text(json, "cluster", cluster);
-        json.writeStringField("ver", nodeInfo.natsVersion());
-        json.writeBooleanField("jetstream", false);
-        json.writeNumberField("flags", 0);
+        String domain = jetStreamDomain;
+JsonPage.text(json, "domain", domain == null ? "" : domain);
+json.writeStringField("ver", nodeInfo.natsVersion());
+json.writeBooleanField("jetstream", domain != null);
+json.writeNumberField("flags", domain == null ? 0 : 1); // the lowest bit stands for JetStream
         json.writeNumberField("seq", sequence.incrementAndGet());
         json.writeStringField("time", clock.instant().toString());
     }
@@ -88,14 +94,19 @@ final class Envelope {
         cluster = name;
     }
 
-    /** Whether a request is meant for this node too. There are no tags and no JetStream domains here. */
+    /** @param domain empty for none */
+void announceJetStream(String domain) {
+    jetStreamDomain = domain;
+}
+
+/** Whether a request is meant for this node too. There are no tags here. */
     boolean isAddressedBy(RequestOptions options) {
         boolean isExact = options.flag("exact_match");
         return isWanted(options.text("server_name"), nodeInfo.names().serverName(), isExact)
                 && isWanted(options.text("host"), nodeInfo.clients().host(), isExact)
                 && isWanted(options.text("cluster"), cluster, isExact)
                 && options.texts("tags").isEmpty()
-                && options.text("domain").isEmpty();
+                && (options.text("domain").isEmpty() || options.text("domain").equals(jetStreamDomain));
     }
 
     private static boolean isWanted(String wanted, String present, boolean isExact) {

@@ -1,5 +1,7 @@
 package io.stanchion.node.system;
 
+import org.jspecify.annotations.Nullable;
+import io.stanchion.node.monitor.page.JetStreamPages;
 import io.stanchion.node.monitor.Pages;
 import io.stanchion.node.monitor.page.JsonPage;
 import io.stanchion.node.monitor.page.Page;
@@ -28,7 +30,12 @@ final class PageService implements SystemService {
             "account_name",
             "acc_name");
 
-    private static final Map<String, String> STATES = Map.of("0", "open", "1", "closed", "2", "any");
+    /** The same for the pages about JetStream. */
+private static final Map<String, Map<String, String>> PARAMETERS_BY_PATH = Map.of(
+        "/healthz", Map.of(),
+        "/jsz", Map.of("account", "acc", "consumer", "consumers", "leader_only", "leader-only", "stream_leader_only", "stream-leader-only"));
+
+private static final Map<String, String> STATES = Map.of("0", "open", "1", "closed", "2", "any");
 
     private final Envelope envelope;
     private final Pages pages;
@@ -38,10 +45,13 @@ final class PageService implements SystemService {
         this.pages = pages;
     }
 
-    @Override
-    public String answer(SystemRequest request) throws FailedRequestException {
-        return answer(path(request), parameters(request.options()));
-    }
+    /** Returns null if only the leader is to answer, and this node does not lead. */
+@Override
+public @Nullable String answer(SystemRequest request) throws FailedRequestException {
+    String path = path(request);
+    Page page = pages.find(path, parameters(path, request.options()));
+    return page.body().equals(JetStreamPages.NOT_LEADER) ? null : answer(path, page);
+}
 
     /** Shows only what belongs to one account, whatever the options say. */
     String answer(SystemRequest request, String account) throws FailedRequestException {
@@ -49,13 +59,11 @@ final class PageService implements SystemService {
     }
 
     String answer(String path, String account, RequestOptions options) throws FailedRequestException {
-        Map<String, String> parameters = parameters(options);
-        parameters.put("acc", account);
-        return answer(path, parameters);
+        Map<String, String> parameters = parameters(path, options); parameters.put("acc", account);
+return answer(path, path.equals("/jsz") ? pages.jetStreamAccount(parameters) : pages.find(path, parameters));
     }
 
-    private String answer(String path, Map<String, String> parameters) throws FailedRequestException {
-        Page page = find(path, parameters);
+    private String answer(String path, Page page) throws FailedRequestException { checkJson(page);
         return envelope.data(json -> {
             if (path.equals("/healthz")) {
                 json.writeNumberField(
@@ -65,17 +73,15 @@ final class PageService implements SystemService {
         });
     }
 
-    private Page find(String path, Map<String, String> parameters) throws FailedRequestException {
-        Page page = pages.find(path, parameters);
+    private static void checkJson(Page page) throws FailedRequestException {
         if (!page.isJson()) {
             throw new FailedRequestException(FailedRequestException.FAILED, page.body());
-        }
-        return page;
-    }
+        } }
 
     /** The statistics of an account, without the enclosing page. */
     String accountInfo(String account) throws FailedRequestException {
-        Page page = find("/accountz", Map.of("acc", account));
+        Page page = pages.find("/accountz", Map.of("acc", account));
+checkJson(page);
         return envelope.with(json -> JsonPage.copyField(page.body(), "account_detail", "data", json));
     }
 
@@ -83,10 +89,11 @@ final class PageService implements SystemService {
         return "/" + request.kind().toLowerCase(Locale.ROOT);
     }
 
-    private static Map<String, String> parameters(RequestOptions options) {
+    private static Map<String, String> parameters(String path, RequestOptions options) {
+Map<String, String> renamed = PARAMETERS_BY_PATH.getOrDefault(path, PARAMETERS);
         Map<String, String> parameters = new TreeMap<>();
         for (String name : options.values().keySet()) {
-            parameters.put(PARAMETERS.getOrDefault(name, name), options.text(name));
+            parameters.put(renamed.getOrDefault(name, name), options.text(name));
         }
         parameters.computeIfPresent("state", (name, state) -> STATES.getOrDefault(state, state));
         if (options.flag("subscriptions_detail")) {

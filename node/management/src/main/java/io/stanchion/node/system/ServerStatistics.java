@@ -1,5 +1,7 @@
 package io.stanchion.node.system;
 
+import org.jspecify.annotations.Nullable;
+import io.stanchion.node.monitor.page.JetStreamPages;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
@@ -75,8 +77,8 @@ final class ServerStatistics implements SystemService {
                 1
                         + routes.size()
                         + gateways.stream()
-                                .mapToInt(Gateway::inboundConnections)
-                                .sum());
+                                .mapToInt(Gateway::inboundConnections).sum(),
+JetStreamPages.of(nodeInfo, node).map(JetStreamPages::summary).orElse(null));
     }
 
     /** Shows the connections to the other nodes as routes. Tools wait for an answer of each active server. */
@@ -143,7 +145,7 @@ final class ServerStatistics implements SystemService {
             @JsonInclude(NON_DEFAULT) long staleConnections,
             @JsonInclude(NON_EMPTY) List<Route> routes,
             @JsonInclude(NON_EMPTY) List<Gateway> gateways,
-            int activeServers) {}
+            int activeServers, @Nullable Record jetstream) {}
 
     private record Gateway(long gwid, String name, Traffic sent, Traffic received, int inboundConnections) {}
 

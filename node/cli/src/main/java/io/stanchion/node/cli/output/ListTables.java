@@ -114,7 +114,7 @@ public final class ListTables {
         printLeftOut(reply, out);
     }
 
-    private static void printLeftOut(AdminReply reply, PrintWriter out) {
+    static void printLeftOut(AdminReply reply, PrintWriter out) {
         if (reply.getLeftOut() > 0) {
             out.println("and " + reply.getLeftOut() + " more");
         }

@@ -48,27 +48,16 @@ final class ChannelMetrics {
     /**
      * @param channels all of them, by name; may be empty if none is to have metrics
      * @param subscriptions likewise
+     * @return how many items of each kind could have metrics of their own
      */
-    void collect(List<ChannelStatus> channels, List<SubscriptionStatus> subscriptions, MetricFamilies families) {
+    Map<String, Integer> collect(List<ChannelStatus> channels, List<SubscriptionStatus> subscriptions, MetricFamilies families) {
         boolean isLeader = node.role().equals("Leader");
         List<ChannelStatus> listed = isLeader ? channels.stream().limit(max).toList() : List.of();
         collectChannels(listed, families);
         Listing<ConsumerInfo> consumers = isLeader && max > 0 ? consumers(channels, subscriptions) : NO_CONSUMERS;
         collectConsumers(consumers.items(), families);
-        families.gauge(
-                "stanchion_metrics_left_out",
-                "Channels, consumers and subscriptions without own metrics, because metrics_max is too small",
-                List.of(
-                        leftOut("channels", channels.size()),
-                        leftOut("consumers", consumers.total()),
-                        leftOut("subscriptions", subscriptions.size())),
-                Integer::doubleValue);
-    }
-
-    /** Nothing counts as left out if the operator wants no such metrics at all. */
-    private Labelled<Integer> leftOut(String what, int total) {
-        return new Labelled<>(MetricFamilies.labels("of", what), max == 0 ? 0 : Math.max(0, total - max));
-    }
+        return Map.of("channels", channels.size(), "consumers", consumers.total(), "subscriptions", subscriptions.size());
+}
 
     /** None if this node has just lost its leadership, or is overloaded. */
     private Listing<ConsumerInfo> consumers(List<ChannelStatus> channels, List<SubscriptionStatus> subscriptions) {

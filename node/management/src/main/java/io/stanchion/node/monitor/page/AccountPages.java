@@ -51,9 +51,7 @@ public final class AccountPages {
                 nodeInfo.start(),
                 account.equals(node.accounts().system()),
                 false,
-                true,
-                false,
-                node.network().leafNodes(account.name()),
+                true, node.jetStream().filter(streams -> streams.view().accounts().containsKey(account.name())).isPresent(), node.network().leafNodes(account.name()),
                 clients.size(),
                 clients.stream().mapToLong(ConnectionStatus::subscriptions).sum(),
                 account.imports().stream().map(ImportDetail::of).iterator());

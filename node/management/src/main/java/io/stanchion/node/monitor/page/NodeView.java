@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor.page;
 
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -141,6 +142,11 @@ public interface NodeView {
     }
 
     StanCounters streaming();
+
+/** Empty unless the configuration of this node turns JetStream on. */
+default Optional<StreamInventory> jetStream() {
+    return Optional.empty();
+}
 
     /** The memory for large messages, by the name of their source. */
     default Map<String, LargeMessageMemory.Usage> largeMessages() {

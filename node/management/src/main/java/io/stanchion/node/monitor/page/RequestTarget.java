@@ -51,9 +51,9 @@ public record RequestTarget(String path, Query query) {
         return path.startsWith(basePath + "/") ? new RequestTarget(path.substring(basePath.length()), query) : null;
     }
 
-    /** Whether the page can become large, because it lists subscriptions or has no usual limit. */
+    /** Whether the page can become large, because it lists subscriptions or streams or has no usual limit, or whether it waits for the leader. */
     public boolean isLong() {
-        return !query.text("subs").isEmpty() || query.lenientNumber("limit") > Query.LIMIT;
+        return path.equals("/jsz") || !query.text("consumer").isEmpty() || !query.text("subs").isEmpty() || query.lenientNumber("limit") > Query.LIMIT;
     }
 
     /** Requests that were meant for a proxy have the whole URL, {@code http://host:port/varz}. */

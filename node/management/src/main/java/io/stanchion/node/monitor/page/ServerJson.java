@@ -94,7 +94,7 @@ final class ServerJson {
             long writeDeadline) {}
 
     /** The settings of a feature. */
-    sealed interface Section {}
+    sealed interface Section permits Off, Cluster, Links, WebSocket, JetStreamJson.Summary {}
 
     /** A feature that is off or not supported, as an empty object. */
     record Off() implements Section {}

@@ -1,5 +1,7 @@
 package io.stanchion.node.monitor.page;
 
+import java.util.Optional;
+import io.stanchion.node.monitor.page.JetStreamPages.Missing;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
@@ -78,24 +80,53 @@ public final class ServerPages {
         return reason.isEmpty() ? liveness() : unwell(Page.UNAVAILABLE, "unavailable", reason);
     }
 
-    /** For people, alerts and scripts. JetStream is reported as not enabled, because it is not supported. */
+    /** For people, alerts and scripts. The Helm chart of NATS uses {@code js-enabled-only} for liveness, and {@code js-server-only} for readiness. */
     public Page health(Query query) throws BadQueryException {
         for (String flag : List.of("js-enabled-only", "js-enabled", "js-server-only", "js-meta-only", "details")) {
             query.flag(flag);
         }
-        if (query.flag("js-enabled-only") || query.flag("js-enabled")) {
-            return unwell(Page.UNAVAILABLE, "unavailable", "JetStream not enabled");
-        }
+        boolean hasJetStream = node.jetStream().isPresent();
+if (query.flag("js-enabled-only") || query.flag("js-enabled")) {
+    return hasJetStream ? liveness() : unwell(Page.UNAVAILABLE, "unavailable", "JetStream not enabled");
+} else if (hasJetStream && query.flag("js-server-only")) {
+    return readiness(query);
+} else if (query.text("account").isEmpty() && !query.text("stream").isEmpty()) {
+    return unwell(Page.BAD_REQUEST, "error", "\"account\" must not be empty when checking stream health");
+} else if (query.text("stream").isEmpty() && !query.text("consumer").isEmpty()) {
+    return unwell(Page.BAD_REQUEST, "error", "\"stream\" must not be empty when checking consumer health");
+}
         String reason = node.notReadyReason();
         if (!reason.isEmpty()) {
             return unwell(Page.UNAVAILABLE, "unavailable", reason);
         }
-        String disagreement = node.comparison().disagreement();
+        Optional<Missing> missing = JetStreamPages.of(nodeInfo, node)
+        .flatMap(pages -> pages.findMissing(query.text("account"), query.text("stream"), query.text("consumer")));
+if (missing.isPresent()) {
+    return query.flag("details")
+            ? detailed(missing.get(), query)
+            : unwell(Page.NOT_FOUND, "unavailable", missing.get().error());
+}
+String disagreement = node.comparison().disagreement();
         // It is unknown which replica is wrong, so clients may use this one.
         return disagreement.isEmpty() ? liveness() : warning(disagreement);
     }
 
-    private static Page warning(String text) {
+    private static Page detailed(Missing missing, Query query) {
+    return Page.json(Page.NOT_FOUND, JsonPage.compact(json -> {
+        json.writeStringField("status", "error");
+        json.writeArrayFieldStart("errors");
+        json.writeStartObject();
+        json.writeStringField("type", missing.type());
+        for (String name : List.of("account", "stream", "consumer")) {
+            JsonPage.text(json, name, query.text(name));
+        }
+        json.writeStringField("error", missing.error());
+        json.writeEndObject();
+        json.writeEndArray();
+    }));
+}
+
+private static Page warning(String text) {
         return Page.json(Page.OK, JsonPage.compact(json -> {
             json.writeStringField("status", "ok");
             json.writeStringField("warning", text);
@@ -172,9 +203,7 @@ public final class ServerPages {
                 cluster(network),
                 links(network, LinkProtocol.SUPER_CLUSTER),
                 links(network, LinkProtocol.LEAF),
-                off,
-                off,
-                webSocket.isOn() ? WebSocket.of(webSocket) : off,
+                off, JetStreamPages.of(nodeInfo, node).<Section>map(JetStreamPages::section).orElse(off), webSocket.isOn() ? WebSocket.of(webSocket) : off,
                 settings.timeoutMillis() / 1000.0,
                 TimeUnit.MILLISECONDS.toNanos(node.limits().writeDeadlineMillis()));
     }
@@ -205,7 +234,20 @@ public final class ServerPages {
                 Remote.of(routes));
     }
 
-    public Page jetStream() {
-        return JsonRecords.page(Jsz.disabled(nodeInfo.names().serverId(), clock.instant()));
+    public Page jetStream(Query query) throws BadQueryException {
+    Optional<JetStreamPages> pages = JetStreamPages.of(nodeInfo, node);
+    if (pages.isPresent()) {
+        return pages.get().server(query, clock);
+    } else if (query.flag("leader-only")) {
+        throw new BadQueryException(JetStreamPages.NOT_LEADER);
     }
+    return JsonRecords.page(Jsz.disabled(nodeInfo.names().serverId(), clock.instant()));
+}
+
+/** What {@code /jsz} reports about the account {@code acc}. */
+public Page jetStreamAccount(Query query) throws BadQueryException {
+    return JetStreamPages.of(nodeInfo, node)
+            .orElseThrow(() -> new BadQueryException("jetstream not enabled"))
+            .account(query);
+}
 }

@@ -11,15 +11,16 @@ const WINDOW_MILLIS = 8_000;
 /** More entries than that are not made within this time. */
 const RECENT = 10;
 
-/** What the nodes and channels have counted, the latest last. */
+/** What the nodes, channels (by name) and streams (by ID) have counted, the latest last. */
 const history = [];
 
 /** Notes what was counted now. */
-export function note(nodes, channels) {
+export function note(nodes, channels, streams) {
   history.push({
     millis: performance.now(),
     nodes: new Map(nodes.filter(node => node.reached).map(node => [node.node_id, node])),
-    sequences: new Map(channels.map(channel => [channel.name, channel.last_sequence]))
+    sequences: new Map([...channels.map(channel => [channel.name, channel.last_sequence]),
+      ...streams.map(stream => [stream.stream_id, stream.last_sequence])])
   });
   if (history.length > KEPT) {
     history.shift();
@@ -38,10 +39,18 @@ function earlier(place) {
 
 /** Messages per second that were published to a channel. */
 export function channelRate(name) {
+  return sequenceRate(name);
+}
+
+export function streamRate(stream) {
+  return sequenceRate(stream.stream_id);
+}
+
+function sequenceRate(key) {
   const now = history.at(-1);
   const before = earlier(history.length - 1);
-  const first = before?.sequences.get(name);
-  return first === undefined ? undefined : Math.max(0, (now.sequences.get(name) - first) * 1000 / (now.millis - before.millis));
+  const first = before?.sequences.get(key);
+  return first === undefined ? undefined : Math.max(0, (now.sequences.get(key) - first) * 1000 / (now.millis - before.millis));
 }
 
 /** The growth of a counter, over all nodes that have not restarted meanwhile. */
@@ -88,7 +97,8 @@ const FIGURES = [
   {title: 'Publish latency, 99 %', unit: '', text: latency, value: place => quantile(place, 0.99)}
 ];
 
-export function showFigures(parent, channels) {
+/** @param stores channels and streams */
+export function showFigures(parent, stores) {
   if (!parent.firstChild) {
     parent.append(...[...FIGURES, {title: 'Stored messages', unit: ''}].map(figure => h('div', {class: 'figure'},
         h('span', {class: 'title'}, figure.title), h('b', {}, '\u2013'), h('span', {class: 'unit'}, figure.unit), line())));
@@ -100,8 +110,8 @@ export function showFigures(parent, channels) {
     draw(box.lastChild, values);
   });
   const stored = parent.lastChild;
-  setText(stored.children[1], count(channels.reduce((sum, channel) => sum + channel.messages, 0)));
-  setText(stored.children[2], `${size(channels.reduce((sum, channel) => sum + channel.bytes, 0))}`);
+  setText(stored.children[1], count(stores.reduce((sum, store) => sum + store.messages, 0)));
+  setText(stored.children[2], `${size(stores.reduce((sum, store) => sum + store.bytes, 0))}`);
 }
 
 function line() {

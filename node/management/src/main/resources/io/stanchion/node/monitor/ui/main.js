@@ -7,6 +7,7 @@ import {findOperator, operator} from './dialogs.js';
 import {h, reconcile, setClass, setText, Table} from './dom.js';
 import {channelRate, note, showFigures} from './figures.js';
 import {findLinks, isInTrouble, linkTable} from './links.js';
+import {findStreams, streamConsumerCard, streamConsumerTable, streamTable, StreamView} from './streams.js';
 import {consumerName, count, counted, duration, name, rate, size} from './text.js';
 
 const PAUSE_MILLIS = 2_000;
@@ -18,7 +19,8 @@ const ATTENTION_SHOWN = 3;
 const FAR_BEHIND_MILLIS = 60_000;
 
 const byId = id => document.getElementById(id);
-const facts = {server: {}, nodes: [], leader: '', channels: [], consumers: [], clients: [], links: [], hasLinks: false, leftOut: 0};
+const facts = {server: {}, nodes: [], leader: '', channels: [], consumers: [], clients: [], links: [], hasLinks: false, leftOut: 0,
+  streams: [], streamConsumers: [], hasStreams: false};
 
 const LISTS = {
   channels: {
@@ -60,6 +62,8 @@ const LISTS = {
       {title: '', kind: 'number', text: () => 'Disconnect\u2026', press: client => disconnect(client.client_id, client.subscriptions)}
     ], client => client.client_id, 'No streaming client is connected.')
   },
+  streams: {title: 'Streams', table: streamTable},
+  streamConsumers: {title: 'Stream consumers', table: streamConsumerTable},
   links: {title: 'Links', table: linkTable}
 };
 
@@ -90,7 +94,7 @@ function members(consumer) {
 
 // Places in this page
 
-let view; // of one channel, or a list
+let view; // of one channel or stream; null for a list
 const filter = h('input', {type: 'search', placeholder: 'Filter  /', 'aria-label': 'Filter the list', input: () => show()});
 const newChannel = h('button', {type: 'button', click: () => createChannel()}, 'New channel\u2026');
 const newMessage = h('button', {type: 'button', click: () => publish()}, 'Publish\u2026');
@@ -98,15 +102,16 @@ const newMessage = h('button', {type: 'button', click: () => publish()}, 'Publis
 function place() {
   const [, kind, rest] = location.hash.split('/');
   try {
-    return kind === 'channel' ? {channel: decodeURIComponent(rest)} : {list: Object.hasOwn(LISTS, kind) ? kind : 'channels'};
+    return kind === 'channel' || kind === 'stream' ? {[kind]: decodeURIComponent(rest)}
+        : {list: Object.hasOwn(LISTS, kind) ? kind : 'channels'};
   } catch {
     return {list: 'channels'};
   }
 }
 
 function go() {
-  const {channel, list} = place();
-  view = channel === undefined ? null : new ChannelView(channel);
+  const {channel, stream, list} = place();
+  view = channel !== undefined ? new ChannelView(channel) : stream !== undefined ? new StreamView(stream) : null;
   filter.value = '';
   byId('main').replaceChildren(view ? view.element : LISTS[list].table.element);
   show();
@@ -121,14 +126,15 @@ function showTabs() {
   }
   Object.keys(LISTS).forEach((id, i) => {
     setText(tabs.children[i].lastChild, count(facts[id].length));
-    tabs.children[i].hidden = id === 'links' && !facts.hasLinks;
+    tabs.children[i].hidden = id === 'links' ? !facts.hasLinks : id.startsWith('stream') && !facts.hasStreams;
     if (id === list) {
       tabs.children[i].setAttribute('aria-current', 'page');
     } else {
       tabs.children[i].removeAttribute('aria-current');
     }
   });
-  filter.hidden = newMessage.hidden = view !== null;
+  filter.hidden = view !== null;
+  newMessage.hidden = view !== null || list.startsWith('stream');
   newChannel.hidden = view !== null || list !== 'channels';
 }
 
@@ -141,7 +147,7 @@ function show() {
   const {list} = place();
   const wanted = filter.value.toLowerCase();
   const found = facts[list].filter(item => wanted === '' || JSON.stringify(
-      [item.name, item.channel, item.durable_name, item.queue_group, item.client_id, item.members?.map(member => member.client_id)])
+      [item.name, item.path, item.subjects, item.channel, item.durable_name, item.queue_group, item.client_id, item.members?.map(member => member.client_id)])
       .toLowerCase().includes(wanted));
   LISTS[list].table.show(found, wanted !== '');
 }
@@ -182,9 +188,11 @@ function byLag(one, other) {
 }
 
 function showAttention() {
-  const stuck = facts.consumers.filter(consumer => consumer.progress === 'stuck');
-  const offline = facts.consumers.filter(consumer => consumer.progress === 'offline' && consumer.lag > 0).sort(byLag);
-  const slow = facts.consumers.filter(consumer => consumer.progress === 'behind' && consumer.lag_millis >= FAR_BEHIND_MILLIS).sort(byLag);
+  // An ephemeral consumer without a client is about to be deleted.
+  const consumers = [...facts.consumers, ...facts.streamConsumers.filter(consumer => consumer.durable || consumer.progress !== 'offline')];
+  const stuck = consumers.filter(consumer => consumer.progress === 'stuck');
+  const offline = consumers.filter(consumer => consumer.progress === 'offline' && consumer.lag > 0).sort(byLag);
+  const slow = consumers.filter(consumer => consumer.progress === 'behind' && consumer.lag_millis >= FAR_BEHIND_MILLIS).sort(byLag);
   const listed = [...stuck, ...offline, ...slow];
   const waiting = facts.nodes.filter(node => node.state?.startsWith('waiting for an import')).length;
   const sick = facts.nodes.filter(node => !node.reached || !node.ready || node.state).length - waiting;
@@ -193,7 +201,8 @@ function showAttention() {
     section.append(h('h2', {}, 'Consumers that need attention'), h('div', {class: 'cards'}), h('p', {class: 'rest'}));
   }
   section.hidden = listed.length === 0 || view !== null;
-  reconcile(section.children[1], listed.slice(0, ATTENTION_SHOWN), consumer => consumer.key, () => consumerCard(true),
+  reconcile(section.children[1], listed.slice(0, ATTENTION_SHOWN), consumer => consumer.key,
+      consumer => consumer.stream ? streamConsumerCard(true) : consumerCard(true),
       (card, consumer) => card.show(consumer));
   setText(section.children[2], listed.length > ATTENTION_SHOWN ? `and ${listed.length - ATTENTION_SHOWN} more; sort the consumers by state or lag to see them` : '');
 
@@ -220,14 +229,14 @@ function showAttention() {
 // Questions to the node
 
 async function look() {
-  const [server, cluster, channels, consumers, clients, links] = await Promise.allSettled(
-      [askServer(), ask('cluster'), ask('channels'), ask('durables', {explained: true}), ask('clients'), findLinks()]);
+  const [server, cluster, channels, consumers, clients, links, streams] = await Promise.allSettled(
+      [askServer(), ask('cluster'), ask('channels'), ask('durables', {explained: true}), ask('clients'), findLinks(), findStreams()]);
   if (links.status === 'fulfilled') {
     Object.assign(facts, {links: links.value ?? [], hasLinks: links.value !== null});
   }
   facts.server = server.value ?? {};
   if (isStandby()) {
-    Object.assign(facts, {nodes: [], channels: [], consumers: [], clients: []});
+    Object.assign(facts, {nodes: [], channels: [], consumers: [], clients: [], streams: [], streamConsumers: []});
     byId('cluster').textContent = facts.server.cluster_id;
   }
   if (cluster.status === 'rejected') {
@@ -240,8 +249,9 @@ async function look() {
   facts.clients = clients.value?.clients ?? facts.clients;
   lags = new Map();
   facts.consumers.forEach(consumer => lags.set(consumer.channel, Math.max(lags.get(consumer.channel) ?? 0, consumer.lag)));
-  note(facts.nodes, facts.channels);
-  const refused = [channels, consumers, clients].find(answer => answer.status === 'rejected');
+  Object.assign(facts, streams.value);
+  note(facts.nodes, facts.channels, facts.streams);
+  const refused = [channels, consumers, clients, streams].find(answer => answer.status === 'rejected');
   if (refused) {
     throw refused.reason;
   }
@@ -280,7 +290,7 @@ async function refresh() {
   } finally {
     isLooking = false;
     document.body.classList.add('loaded');
-    showFigures(byId('figures'), facts.channels);
+    showFigures(byId('figures'), [...facts.channels, ...facts.streams]);
     showNodes();
     showAttention();
     show();

@@ -1,0 +1,82 @@
+package io.stanchion.node.cli.output;
+
+import io.stanchion.node.admin.HumanFormat;
+import io.stanchion.node.admin.stream.StoredStream;
+import io.stanchion.proto.admin.AdminReply;
+import io.stanchion.proto.admin.Progress;
+import io.stanchion.proto.admin.StreamConsumerSummary;
+import io.stanchion.proto.admin.StreamSummary;
+import java.io.PrintWriter;
+import java.util.List;
+
+/** The lists of {@code stanchion streams} and {@code consumers} as tables. */
+public final class StreamTables {
+    private static final String NONE = "-";
+
+    private StreamTables() {}
+
+    public static void printStreams(AdminReply reply, PrintWriter out) {
+        if (reply.getStreamsCount() > 0) {
+            printTable(reply.getStreamsList(), out);
+            ListTables.printLeftOut(reply, out);
+        } else if (reply.getJetstream()) {
+            out.println("there are no streams yet");
+        }
+        if (!reply.getJetstream()) {
+            out.println("JetStream is off; \"jetstream {}\" in the configuration of all nodes turns it on");
+        }
+    }
+
+    private static void printTable(List<StreamSummary> streams, PrintWriter out) {
+        Table table = new Table("STREAM", ":MESSAGES", ":SIZE", ":FIRST", ":LAST", ":LAST MESSAGE", ":CONSUMERS", "RETENTION", "SUBJECTS");
+        for (StreamSummary stream : streams) {
+            table.add(
+                    StoredStream.qualifiedName(stream.getAccount(), stream.getName()),
+                    stream.getMessages(),
+                    ListTables.size(stream.getBytes()),
+                    stream.getFirstSequence() == 0 ? NONE : stream.getFirstSequence(),
+                    stream.getLastSequence() == 0 ? NONE : stream.getLastSequence(),
+                    stream.hasLastMessageMillis() ? HumanFormat.duration(stream.getLastMessageMillis()) + " ago" : NONE,
+                    stream.getConsumers(),
+                    stream.getRetention(),
+                    subjects(stream.getSubjectsList()));
+        }
+        table.print(out);
+    }
+
+    public static void printConsumers(AdminReply reply, PrintWriter out) {
+        if (reply.getStreamConsumersCount() == 0) {
+            out.println("no consumers of JetStream; \"stanchion durables\" lists those of channels");
+            return;
+        }
+        Table table = new Table("STREAM", "CONSUMER", ":LAG", ":OLDEST", ":UNACKED", ":NO ACK FOR", ":REDELIVERED", ":EXHAUSTED", "CLIENTS", "FILTER");
+        for (StreamConsumerSummary consumer : reply.getStreamConsumersList()) {
+            table.add(
+                    StoredStream.qualifiedName(consumer.getAccount(), consumer.getStream()),
+                    consumer.getName(),
+                    consumer.getLag(),
+                    consumer.getLagMillis() == 0 ? NONE : HumanFormat.duration(consumer.getLagMillis()),
+                    consumer.getUnacknowledged() + (consumer.getMaxAckPending() == 0 ? "" : "/" + consumer.getMaxAckPending()),
+                    consumer.getUnacknowledged() == 0 ? NONE : HumanFormat.duration(consumer.getUnacknowledgedMillis()),
+                    consumer.getRedelivered(),
+                    consumer.getExhausted(),
+                    clients(consumer),
+                    subjects(consumer.getFiltersList()));
+        }
+        table.print(out);
+        ListTables.printLeftOut(reply, out);
+        out.println("\"stanchion explain STREAM CONSUMER\" says why a consumer gets nothing");
+    }
+
+    private static String clients(StreamConsumerSummary consumer) {
+        boolean isOffline = consumer.getProgress() == Progress.OFFLINE;
+        if (consumer.getPush()) {
+            return isOffline ? "not bound" : "bound";
+        }
+        return isOffline ? "no pulls" : HumanFormat.count(consumer.getWaitingPulls(), "waiting pull");
+    }
+
+    private static String subjects(List<String> subjects) {
+        return subjects.isEmpty() ? NONE : String.join(" ", subjects);
+    }
+}
