@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -30,6 +31,9 @@ public final class PopulatedNode implements NodeView {
     String notReady = "no leader";
     String closed = "no leader";
     String outdated = "";
+String role = "Follower";
+String leader = "";
+Optional<StreamInventory> jetStream = Optional.empty();
     NetworkStatus network = NetworkStatus.NONE;
     private final StanCounters streaming = new StanCounters();
 
@@ -60,13 +64,14 @@ public final class PopulatedNode implements NodeView {
 
     @Override
     public String role() {
-        return "Follower";
+        return role;
     }
 
     @Override
-    public String leader() {
-        return "";
-    }
+    public String leader() { return leader; }
+
+@Override
+public Optional<StreamInventory> jetStream() { return jetStream; }
 
     @Override
     public FaultToleranceStatus faultTolerance() {
