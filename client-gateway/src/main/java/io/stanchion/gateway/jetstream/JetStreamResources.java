@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.service.StreamTraffic;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
@@ -21,6 +22,7 @@ public final class JetStreamResources implements AutoCloseable {
     private final Executor worker;
     private final ClientMemory memory;
     private final Publishers publishers = new Publishers();
+private final StreamTraffic traffic = new StreamTraffic();
 
     public JetStreamResources() {
         this(
@@ -52,7 +54,11 @@ public final class JetStreamResources implements AutoCloseable {
         return memory.takenBytes();
     }
 
-    Publishers publishers() {
+    public StreamTraffic traffic() {
+return traffic;
+}
+
+Publishers publishers() {
         return publishers;
     }
 

@@ -44,7 +44,8 @@ final class PendingMessage implements StreamPublication, Runnable {
     private final StreamCommand command;
     private final int recordBytes;
     private final int overheadBytes;
-    private byte[] record;
+    private final long arrivedNanos = System.nanoTime();
+private byte[] record;
 
     /** A retained slice of the message, which keeps its memory reserved. */
     private @Nullable ByteBuf largeData;
@@ -185,6 +186,7 @@ final class PendingMessage implements StreamPublication, Runnable {
 
     @Override
     public void onStored(long sequence) {
+stream.context().traffic().onStored(System.nanoTime() - arrivedNanos);
         if (ackTo != null) {
             stream.context().responses().send(ackTo, stream.acks().stored(sequence));
         }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream.publish;
 
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.gateway.service.FencedRefusals;
@@ -17,4 +18,4 @@ public record PublishContext(
         StreamLog log,
         FencedRefusals refusals,
         Responses responses,
-        Publishers publishers) {}
+        Publishers publishers, StreamTraffic traffic) {}

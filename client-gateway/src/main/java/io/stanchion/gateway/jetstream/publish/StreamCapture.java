@@ -75,7 +75,8 @@ public final class StreamCapture implements Subscriber {
         if (hasChangedSubjects && isRepeated(message)) {
             return true;
         }
-        ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
+        context.traffic().onPublish(message.content().readableBytes());
+ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
             PublishConditions.Builder conditions =
                     message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.stan.metrics;
 
+import io.stanchion.gateway.service.LatencyHistogram;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;

@@ -78,24 +78,24 @@ class EncryptedIT {
     }
 
     /** Does not use {@code Files.walk}, which fails when a running node deletes a file meanwhile. */
-    private static List<String> findSecrets(Path directory) throws IOException {
+    static List<String> findSecrets(Path directory, String... secrets) throws IOException {
         List<String> found = new ArrayList<>();
         try (Stream<Path> entries = Files.list(directory)) {
             for (Path entry : entries.toList()) {
                 if (Files.isDirectory(entry)) {
-                    found.addAll(findSecretsUnlessDeleted(entry));
+                    found.addAll(findSecretsUnlessDeleted(entry, secrets));
                 } else if (Files.isRegularFile(entry)) {
                     String content = contentOf(entry);
-                    Stream.of(SECRETS).filter(content::contains).forEach(secret -> found.add(secret + " in " + entry));
+                    Stream.of(secrets).filter(content::contains).forEach(secret -> found.add(secret + " in " + entry));
                 }
             }
         }
         return found;
     }
 
-    private static List<String> findSecretsUnlessDeleted(Path directory) throws IOException {
+    private static List<String> findSecretsUnlessDeleted(Path directory, String... secrets) throws IOException {
         try {
-            return findSecrets(directory);
+            return findSecrets(directory, secrets);
         } catch (NoSuchFileException e) {
             return List.of();
         }
@@ -119,9 +119,9 @@ class EncryptedIT {
         cluster.restart(old);
 
         for (TestNode node : cluster.nodes()) {
-            assertThat(findSecrets(node.data())).as("on node %s", node.id()).isEmpty();
+            assertThat(findSecrets(node.data(), SECRETS)).as("on node %s", node.id()).isEmpty();
             node.stopAbruptly();
-            assertThat(findSecrets(node.data()))
+            assertThat(findSecrets(node.data(), SECRETS))
                     .as("on node %s, stopped", node.id())
                     .isEmpty();
         }
@@ -147,7 +147,7 @@ class EncryptedIT {
         session = open(cluster.awaitLeader());
         publish(session, 31, 40);
         subscribe(session).awaitTexts(texts(1, 40));
-        assertThat(findSecrets(emptied.data())).isEmpty();
+        assertThat(findSecrets(emptied.data(), SECRETS)).isEmpty();
     }
 
     @Test

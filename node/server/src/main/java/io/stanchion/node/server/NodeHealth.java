@@ -1,6 +1,6 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.stan.metrics.LatencyHistogram;
+import io.stanchion.gateway.service.LatencyHistogram;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.config.Program;

@@ -1,5 +1,6 @@
 package io.stanchion.node.admin.stream;
 
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
@@ -45,4 +46,6 @@ public interface JetStreamView {
     ClusterInfo cluster();
 
     LeaderCalls leader();
+
+StreamTraffic traffic();
 }

@@ -6,7 +6,7 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricFamilyDescriptor;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import io.stanchion.gateway.stan.metrics.LatencyHistogram;
+import io.stanchion.gateway.service.LatencyHistogram;
 import java.util.Arrays;
 
 /** Shows the counts of a latency histogram, which another class keeps, to the Prometheus library. */

@@ -77,7 +77,11 @@ final class MetricFamilies {
         return series;
     }
 
-    MetricSnapshots build() {
+    void add(MetricSnapshot family) {
+families.add(family);
+}
+
+MetricSnapshots build() {
         return new MetricSnapshots(families);
     }
 }

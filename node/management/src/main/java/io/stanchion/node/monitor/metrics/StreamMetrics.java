@@ -1,5 +1,6 @@
 package io.stanchion.node.monitor.metrics;
 
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.node.admin.stream.JetStreamView;
 import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.stream.StoredStream;
@@ -51,7 +52,8 @@ final class StreamMetrics {
         List<StoredStream> streams = inventory.streams();
         collectTotals(streams);
         collectRequests();
-        boolean hasDetails = isLeader && max > 0;
+collectTraffic();
+boolean hasDetails = isLeader && max > 0;
         List<StreamConsumer> durables = hasDetails ? durablesOf(streams) : List.of();
         if (hasDetails) {
             collectAccounts();
@@ -105,7 +107,17 @@ final class StreamMetrics {
         families.counter("stanchion_jetstream_api_errors", "Of these, the requests that were refused", requests, ApiRequests::errors);
     }
 
-    private void collectAccounts() {
+    private void collectTraffic() {
+List<Labelled<StreamTraffic>> traffic = List.of(new Labelled<>(Labels.EMPTY, inventory.view().traffic()));
+families.counter("stanchion_jetstream_published_messages", "Messages published through this node", traffic, StreamTraffic::messagesIn);
+families.counter("stanchion_jetstream_published_bytes", "Bytes of these messages", traffic, StreamTraffic::bytesIn);
+families.counter("stanchion_jetstream_delivered_messages", "Messages delivered by this node while it led", traffic, StreamTraffic::messagesOut);
+families.counter("stanchion_jetstream_delivered_bytes", "Bytes of these messages", traffic, StreamTraffic::bytesOut);
+families.add(new LatencyCollector(
+"stanchion_jetstream_publish_seconds", "From the arrival of a publish at this node until it is stored", inventory.view().traffic().publishLatency()).collect());
+}
+
+private void collectAccounts() {
         JetStreamView view = inventory.view();
         List<Labelled<Usage>> items = new ArrayList<>();
         for (String account : view.accounts().keySet().stream().limit(max).toList()) {

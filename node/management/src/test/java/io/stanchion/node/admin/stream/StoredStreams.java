@@ -1,5 +1,6 @@
 package io.stanchion.node.admin.stream;
 
+import io.stanchion.gateway.service.StreamTraffic;
 import org.jspecify.annotations.Nullable;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -114,7 +115,12 @@ public final class StoredStreams implements JetStreamView {
                 hasLeader ? answer(request) : LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build());
     }
 
-    private LeaderReply answer(LeaderRequest request) {
+    @Override
+public StreamTraffic traffic() {
+return new StreamTraffic();
+}
+
+private LeaderReply answer(LeaderRequest request) {
         List<ConsumerInfo> all = consumers.stream()
                 .filter(consumer -> consumer.stream().isCalled(request.getAccount() + "/" + request.getRead().getStream()))
                 .map(StreamConsumer::info)

@@ -1,4 +1,4 @@
-package io.stanchion.gateway.stan.metrics;
+package io.stanchion.gateway.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

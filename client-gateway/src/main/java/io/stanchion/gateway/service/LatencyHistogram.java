@@ -1,4 +1,4 @@
-package io.stanchion.gateway.stan.metrics;
+package io.stanchion.gateway.service;
 
 import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
@@ -31,7 +31,7 @@ public final class LatencyHistogram {
         Arrays.setAll(buckets, i -> new LongAdder());
     }
 
-    void add(long nanos) {
+    public void add(long nanos) {
         long micros = nanos / 1_000;
         int bucket = 0;
         while (bucket < BOUNDS_MICROS.length && micros > BOUNDS_MICROS[bucket]) {

@@ -1,0 +1,141 @@
+package io.stanchion.node.it;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
+import java.io.IOException;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.nats.client.Connection;
+import io.nats.client.Options;
+import io.nats.client.Nats;
+import static io.stanchion.node.it.JetStreamClient.eventually;
+
+/** What an operator sees of streams and their consumers, through a node that follows. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class JetStreamAdminIT {
+    private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
+            jetstream { domain: hub }
+            accounts {
+              SHOP { jetstream: enabled, users: [{ user: shop, password: pw }] }
+              $SYS { users: [{ user: admin, password: pw }] }
+            }
+            no_auth_user: shop
+            """;
+
+    private TestCluster cluster;
+    private TestNode follower;
+    private JetStreamClient js;
+
+    @BeforeAll
+    void startCluster() throws IOException {
+        cluster = TestCluster.startWith(ACCOUNTS, 3);
+    }
+
+    @AfterAll
+    void stopCluster() throws IOException {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void createStream() throws IOException {
+        follower = cluster.awaitFollower();
+        js = new JetStreamClient(new JetStreamServer.Nodes(cluster));
+        js.createStreamOfFive();
+    }
+
+    @AfterEach
+    void deleteStream() throws IOException {
+        js.deleteStreams();
+        js.close();
+    }
+
+    private void assertPrints(String expected, String... words) {
+        eventually(() -> assertThat(Shell.run(follower, words).out().replaceAll("\\s+", " ")).containsPattern(expected));
+    }
+
+    @Test
+    void shouldListAndExplainAConsumerThatHasReachedMaxAckPending() throws IOException {
+        js.createConsumer("'max_ack_pending':2,'ack_wait':" + TimeUnit.HOURS.toNanos(1));
+        assertPrints("is 5 messages behind; the oldest of them is .* old. No client pulls", "explain", "S");
+
+        js.pull(5).receives(1, 2);
+        assertPrints("SHOP/S 5 \\d+ B 1 5 .* ago 1 limits s.>", "streams");
+        assertPrints("SHOP/S C 5 .* 2/2 .* 0 0 1 waiting pull", "consumers", "SHOP/S");
+        assertPrints("2 messages are delivered and not acknowledged.* That is its max_ack_pending", "explain", "SHOP/S", "C");
+        assertThat(follower.page("/api/consumers?stream=S").at("/stream_consumers/0/unacknowledged_millis").asLong())
+                .isBetween(1L, TimeUnit.HOURS.toMillis(1));
+        assertThat(cluster.awaitLeader().metrics())
+                .contains("stanchion_stream_consumer_lag_messages{account=\"SHOP\",consumer=\"C\",stream=\"S\"} 5.0");
+        assertThat(follower.page("/api/cluster").findValues("published_messages")).anyMatch(count -> count.asLong() >= 5);
+        assertThat(follower.page("/api/cluster").findValues("delivered_messages")).anyMatch(count -> count.asLong() >= 2);
+    }
+
+    @Test
+    void shouldExplainAMessageThatIsRefusedUntilItsDeliveriesAreUsedUp() throws IOException {
+        js.createConsumer("'max_deliver':4,'max_ack_pending':1,'filter_subject':'s.b'");
+        JetStreamInbox inbox = js.pull(4);
+        for (int i = 0; i < 3; i++) {
+            js.ack(inbox.next(), "-NAK");
+        }
+        JetStreamFrame last = inbox.next();
+        assertPrints("Message 2 was redelivered 3 times", "explain", "S", "C");
+
+        js.ack(last, "-NAK");
+        assertPrints("1 message has reached max_deliver, which is 4, .* the last is number 2", "explain", "S", "C");
+    }
+
+    @Test
+    void shouldExplainAFilterThatMatchesNothing() throws IOException {
+        js.createConsumer("'filter_subject':'s.c'");
+        assertPrints("no stored message matches its filter s.c", "explain", "S", "C");
+    }
+
+    @Test
+    void shouldExplainAPushConsumerThatIsNotBoundOrAwaitsFlowControl() throws IOException {
+        for (int i = 0; i < 6; i++) {
+            js.publish("s.a", "x".repeat(500_000)).succeeds();
+        }
+        js.createConsumer("'deliver_subject':'out','flow_control':true,'idle_heartbeat':" + TimeUnit.HOURS.toNanos(1));
+        assertPrints("It is not bound", "explain", "S", "C");
+
+        js.subscribe("out");
+        assertPrints("until the client answers a flow control request", "explain", "S", "C");
+    }
+
+    @Test
+    void shouldSayWhatWasMeant() throws IOException {
+        js.createConsumer();
+        assertThat(Shell.run(follower, "explain", "S", "c").err()).isEqualTo("stream S has no consumer \"c\"; did you mean \"C\"?");
+        assertThat(Shell.run(follower, "peek", "S").err()).contains("there is no channel \"S\"", "S is a stream");
+    }
+
+    @Test
+    void shouldAnswerTheSystemAccountAsNatsServerDoes() throws Exception {
+        js.createConsumer();
+        Options options = Options.builder()
+                .server("nats://127.0.0.1:" + follower.clientPort())
+                .userInfo("admin", "pw")
+                .connectionTimeout(JetStreamClient.WAIT)
+                .build();
+        try (Connection operator = Nats.connect(options)) {
+            request(operator, "$SYS.REQ.SERVER.PING.JSZ", "{'leader_only':true,'domain':'hub','consumer':true}")
+                    .has("'server':{'name':'" + cluster.awaitLeader().id() + "','jetstream':true,'domain':'hub'}")
+                    .has("'data':{'streams':1,'consumers':1,'messages':5,'meta_cluster':{'cluster_size':3}}");
+            eventually(() -> assertThat(request(operator, "$SYS.REQ.ACCOUNT.SHOP.JSZ", "{'consumer':true}")
+                            .json()
+                            .at("/data/stream_detail/0/consumer_detail/0/num_pending")
+                            .asInt())
+                    .isEqualTo(5));
+        }
+    }
+
+    private static JsonReply request(Connection operator, String subject, String json) throws InterruptedException {
+        byte[] body = JsonReply.quoted(json).getBytes(UTF_8);
+        return JsonReply.parse(new String(operator.request(subject, body, JetStreamClient.WAIT).getData(), UTF_8));
+    }
+}
