@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.MachineTotals;
@@ -19,7 +20,11 @@ public final class DatabaseCopy {
      *
      * @param position the last entry that was applied to the copy
      */
-    public record Content(LogPosition position, MachineTotals totals) {}
+    public record Content(LogPosition position, MachineTotals totals, StreamTotals streams) {
+public static Content of(MachineState state, LogPosition position) {
+return new Content(position, state.totals(), StreamTotals.of(state.streams()));
+}
+}
 
     /** What is done while a copy is open. */
     @FunctionalInterface
@@ -51,7 +56,7 @@ public final class DatabaseCopy {
 
     /** As {@link #open}, to see what the copy holds. Messages are not read. */
     public static Content inspect(Path directory, Encryption encryption) throws IOException {
-        return open(directory, encryption, (state, position) -> new Content(position, state.totals()));
+        return open(directory, encryption, Content::of);
     }
 
     /**

@@ -169,8 +169,7 @@ public final class ClusterBackup {
             if (!content.position().equals(position)) {
                 throw new IOException("the copy ends at " + content.position() + ", and the node said " + position);
             }
-            return new Manifest.Totals(
-                    content.totals().channels(), content.totals().messages());
+            return Manifest.Totals.of(content);
         } catch (DecryptionException e) {
             if (isEncrypted) {
                 return Manifest.Totals.UNKNOWN; // RocksDB has opened the copy; further checks need the encryption key

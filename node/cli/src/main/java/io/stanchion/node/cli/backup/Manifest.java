@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.backup;
 
+import io.stanchion.raftsm.store.DatabaseCopy;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,9 +30,13 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
     public record Source(String clusterId, String nodeId, String directoryId, String version, boolean isEncrypted) {}
 
     /** The contents of the backup; -1 if it is encrypted and was not inspected. */
-    public record Totals(long channels, long messages) {
-        static final Totals UNKNOWN = new Totals(-1, -1);
-    }
+    public record Totals(long channels, long messages, long streams, long streamMessages) {
+static final Totals UNKNOWN = new Totals(-1, -1, -1, -1);
+
+public static Totals of(DatabaseCopy.Content content) {
+return new Totals(content.totals().channels(), content.totals().messages(), content.streams().streams(), content.streams().messages());
+}
+}
 
     /** Size of all files, shared or not. */
     public long bytes() {
@@ -51,6 +56,8 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
         lines.add("index " + position.index());
         lines.add("channels " + totals.channels);
         lines.add("messages " + totals.messages);
+lines.add("streams " + totals.streams);
+lines.add("stream_messages " + totals.streamMessages);
         files.forEach(file -> lines.add(file.line()));
         String content = String.join("\n", lines) + "\n";
         return content + CHECKSUM + checksum(content) + "\n";
@@ -93,7 +100,9 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
                         Boolean.parseBoolean(value(values, "encrypted"))),
                 Instant.parse(value(values, "time")),
                 new LogPosition(Long.parseLong(value(values, "term")), Long.parseLong(value(values, "index"))),
-                new Totals(Long.parseLong(value(values, "channels")), Long.parseLong(value(values, "messages"))),
+                new Totals(Long.parseLong(value(values, "channels")), Long.parseLong(value(values, "messages")),
+Long.parseLong(values.getOrDefault("streams", "0")), // absent from backups that were made before JetStream
+Long.parseLong(values.getOrDefault("stream_messages", "0"))),
                 List.copyOf(files));
     }
 

@@ -29,7 +29,7 @@ public final class UpgradeCheck {
      * @param what the data, in words
      * @param logEntries 0 for a backup, which has no log
      */
-    public record Result(String what, MachineTotals totals, long logEntries) {}
+    public record Result(String what, Manifest.Totals totals, long logEntries) {}
 
     public UpgradeCheck(Keys keys) {
         this.keys = keys;
@@ -57,8 +57,7 @@ public final class UpgradeCheck {
             }
             Manifest latest = all.get(all.size() - 1);
             Encryption encryption = keys.of(latest.source().clusterId());
-            MachineTotals totals =
-                    new BackupVerifier(dir).open(latest, encryption).totals();
+            Manifest.Totals totals = Manifest.Totals.of(new BackupVerifier(dir).open(latest, encryption));
             return new Result(
                     "the backup of " + latest.time() + ", which version "
                             + latest.source().version() + " has written",
@@ -76,7 +75,7 @@ public final class UpgradeCheck {
             return DatabaseCopy.open(copy.directory(), encryption, (state, position) -> {
                 DryRunReplay dryRunReplay = new DryRunReplay(state, position, encryption);
                 LogCheck.dryRunReplay(DataDirectory.logIn(root), dryRunReplay);
-                return new Result("the data of cluster " + clusterId, state.totals(), dryRunReplay.entries());
+                return new Result("the data of cluster " + clusterId, Manifest.Totals.of(DatabaseCopy.Content.of(state, position)), dryRunReplay.entries());
             });
         }
     }

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.command;
 
+import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.cli.backup.BackupDirectory;
@@ -136,10 +137,19 @@ public final class BackupCommand implements Callable<Integer> {
 
     private static String content(Manifest backup) {
         Manifest.Totals totals = backup.totals();
-        return totals.messages() < 0 ? "" : content(totals.messages(), totals.channels()) + ", ";
+        return totals.messages() < 0 ? "" : content(totals) + ", ";
     }
 
-    static String content(long messages, long channels) {
+    static String content(Manifest.Totals totals) {
+String ofChannels = content(totals.messages(), totals.channels());
+return totals.streams() == 0 ? ofChannels : ofChannels + " and " + content(new StreamTotals(totals.streams(), totals.streamMessages()));
+}
+
+static String content(StreamTotals totals) {
+return HumanFormat.count(totals.messages(), "message") + " in " + HumanFormat.count(totals.streams(), "stream");
+}
+
+static String content(long messages, long channels) {
         return HumanFormat.count(messages, "message") + " in " + HumanFormat.count(channels, "channel");
     }
 
@@ -180,7 +190,7 @@ public final class BackupCommand implements Callable<Integer> {
                         "NODE",
                         "VERSION",
                         ":LOG ENTRY",
-                        ":CHANNELS",
+                        ":CHANNELS", ":STREAMS",
                         ":MESSAGES",
                         ":SIZE",
                         "ENCRYPTED");
@@ -192,7 +202,8 @@ public final class BackupCommand implements Callable<Integer> {
                             backup.source().version(),
                             backup.position().index(),
                             known(backup.totals().channels()),
-                            known(backup.totals().messages()),
+                            known(backup.totals().streams()),
+known(backup.totals().messages() + backup.totals().streamMessages()),
                             ListTables.size(backup.bytes()),
                             backup.source().isEncrypted() ? "yes" : "no");
                 }
@@ -257,7 +268,7 @@ public final class BackupCommand implements Callable<Integer> {
         progress.begin("reading all messages of the latest backup", 0);
         DatabaseCopy.Content content = backupVerifier.open(latest, encryption);
         out().println("the backup of " + latest.time() + " can be opened: "
-                + content(content.totals().messages(), content.totals().channels()));
+                + content(Manifest.Totals.of(content)));
     }
 
     static Encryption encryption(String file, String clusterId) throws IOException {

@@ -54,7 +54,7 @@ public final class CheckUpgradeCommand implements Callable<Integer> {
             UpgradeCheck.Result read = new UpgradeCheck(this::encryption).read(directory);
             out.println(version + " can read " + read.what() + ": "
                     + BackupCommand.content(
-                            read.totals().messages(), read.totals().channels())
+                            read.totals())
                     + (read.logEntries() == 0
                             ? ""
                             : ", and " + count(read.logEntries(), "entry", "entries") + " of the Raft log"));

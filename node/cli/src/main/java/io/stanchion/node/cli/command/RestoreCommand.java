@@ -86,7 +86,7 @@ public final class RestoreCommand implements Callable<Integer> {
             out().println("restored the backup of " + backup.time() + " into "
                     + config.streaming().directory() + ": "
                     + BackupCommand.content(
-                            content.totals().messages(), content.totals().channels()));
+                            Manifest.Totals.of(content)));
             printNextSteps(config);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {

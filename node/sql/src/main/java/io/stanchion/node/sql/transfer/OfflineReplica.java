@@ -74,7 +74,7 @@ final class OfflineReplica implements ImportBatcher.Log, AutoCloseable {
         LogPosition end = new LogPosition(TERM, ++index);
         store.applied(state, end, 0);
         store.flush(state);
-        return new DatabaseCopy.Content(end, state.totals());
+        return DatabaseCopy.Content.of(state, end);
     }
 
     @Override

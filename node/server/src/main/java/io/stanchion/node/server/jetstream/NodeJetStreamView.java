@@ -1,0 +1,110 @@
+package io.stanchion.node.server.jetstream;
+
+import io.stanchion.raftsm.store.stream.StreamEntry;
+import java.util.OptionalLong;
+import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.node.admin.stream.JetStreamView;
+import io.stanchion.gateway.service.LeaderCalls;
+import java.util.Map;
+import java.util.stream.Collectors;
+import io.stanchion.raftsm.store.stream.StreamReader;
+import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
+import io.stanchion.raftsm.model.stream.Matches;
+import io.stanchion.node.admin.stream.StoredStream;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.ratis.StanchionStateMachine;
+import org.jspecify.annotations.Nullable;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.util.SortedMap;
+import java.util.ArrayList;
+import io.stanchion.raftsm.model.stream.Work;
+import java.util.List;
+import java.util.TreeMap;
+import io.stanchion.proto.jetstream.AccountUsage;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.StreamInfo;
+
+/**
+ * The view that operators have of JetStream at this node. Thread-safe.
+ *
+ * @param node null if JetStream is off; streams may be stored nevertheless
+ */
+public record NodeJetStreamView(StanchionStateMachine machine, @Nullable JetStreamNode node) implements JetStreamView {
+    @Override
+    public String domain() {
+        return node == null ? "" : node.domain();
+    }
+
+    @Override
+    public JetStreamLimits limits() {
+        return machine.view().settings().jetStream();
+    }
+
+    @Override
+    public SortedMap<String, ApiRequests> accounts() {
+        SortedMap<String, ApiRequests> accounts = new TreeMap<>();
+        if (node != null) {
+            node.services().forEach((account, service) -> accounts.put(account, new ApiRequests(service.requests(), service.errors())));
+        }
+        return accounts;
+    }
+
+    @Override
+    public AccountUsage usage(String account) {
+        return machine.streams().usage(account);
+    }
+
+    /** Waits for apply once for each account, not for each stream. */
+    @Override
+    public List<StoredStream> streams() {
+        StreamReader reader = machine.streams();
+        List<StoredStream> streams = new ArrayList<>();
+        reader.all().stream().collect(Collectors.groupingBy(StreamEntry::account)).forEach((account, entries) -> {
+            Map<String, Long> ids = entries.stream().collect(Collectors.toMap(entry -> entry.config().getName(), StreamEntry::id));
+            for (StreamInfo info : reader.list(account, "", 0, Integer.MAX_VALUE).items()) {
+                Long id = ids.get(info.getConfig().getName());
+                if (id != null) { // otherwise it was created meanwhile
+                    streams.add(new StoredStream(id, account, info));
+                }
+            }
+        });
+        return streams;
+    }
+
+    @Override
+    public @Nullable StoredStream stream(String account, String name) {
+        StreamEntry entry = machine.streams().find(account, name);
+        StreamInfo info = machine.streams().info(account, name);
+        return entry == null || info == null ? null : new StoredStream(entry.id(), account, info);
+    }
+
+    @Override
+    public OptionalLong firstMatch(long streamId, SubjectFilter filter, long from) {
+        OptionalLong found = machine.streams().read(streamId, content -> {
+            Matches matches = content.matches(filter, from, content.last(), 1, Work.step());
+            if (matches.ranges().ranges() > 0) {
+                return OptionalLong.of(matches.ranges().first(0));
+            }
+            return matches.scannedUntil() < content.last() ? OptionalLong.empty() : OptionalLong.of(0);
+        });
+        return found == null ? OptionalLong.empty() : found;
+    }
+
+    @Override
+    public ClusterInfo cluster() {
+        return node == null ? ClusterInfo.getDefaultInstance() : node.cluster();
+    }
+
+    @Override
+    public LeaderCalls leader() {
+        return node == null
+                ? (request, onReply) -> onReply.accept(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build())
+                : node.calls();
+    }
+
+    @Override
+    public StreamTraffic traffic() {
+        return node == null ? new StreamTraffic() : node.traffic();
+    }
+}
