@@ -4,6 +4,7 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import io.stanchion.gateway.jetstream.json.ApiException;
@@ -75,8 +76,26 @@ public final class StreamCapture implements Subscriber {
         if (hasChangedSubjects && isRepeated(message)) {
             return true;
         }
+<<<<<<< HEAD
         context.traffic().onPublish(message.content().readableBytes());
 ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
+=======
+        if (RequestInfoHeader.isIn(message)) {
+            Message original = RequestInfoHeader.remove(message);
+            try {
+                store(original);
+            } finally {
+                original.content().release();
+            }
+        } else {
+            store(message);
+        }
+        return true;
+    }
+
+    private void store(Message message) {
+        ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
+>>>>>>> jetstream
         try {
             PublishConditions.Builder conditions =
                     message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
@@ -92,7 +111,6 @@ ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
                 context.responses().send(ackTo, acks.refused(e.error()));
             }
         }
-        return true;
     }
 
     /** During an update, a message can match both an old subject and a new one. The router then delivers the same object twice. */

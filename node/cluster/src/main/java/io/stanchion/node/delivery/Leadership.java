@@ -1,5 +1,11 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.node.delivery.jetstream.JetStreamPorts;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.ConsumerReply;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.effect.Effect;
@@ -15,7 +21,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,11 +38,13 @@ public final class Leadership implements AutoCloseable {
     private volatile LeaderSettings settings;
     private volatile BooleanSupplier mayBegin = () -> true;
 
+    private volatile @Nullable Supplier<JetStreamPorts> jetStreamPorts;
     private final Lock lock = new ReentrantLock();
 
     // Guarded by the lock. The effective settings are derived from these fields.
     private LeaderSettings configured;
     private long memoryCapBytes = Long.MAX_VALUE;
+    private JetStreamSettings jetStream = JetStreamSettings.getDefaultInstance();
 
     private final AtomicReference<@Nullable LeaderTerm> current = new AtomicReference<>();
 
@@ -59,11 +69,20 @@ public final class Leadership implements AutoCloseable {
         mayBegin = condition;
     }
 
+    /** Each later term serves the consumers of JetStream. It gets the ports when it begins, because they belong to the database that is open then. */
+    public void serveJetStream(Supplier<JetStreamPorts> served) {
+        jetStreamPorts = served;
+    }
+
     /** This node leads, and everything of earlier terms is applied. Called on the apply thread. */
     public void onLeaderReady(long term) {
         LeaderSettings known = settings;
         LeaderTerm begun = new LeaderTerm(term, known, ports);
         begun.beginOnlyIf(mayBegin);
+        Supplier<JetStreamPorts> served = jetStreamPorts;
+        if (served != null) {
+            begun.deliveries().serveJetStream(served.get());
+        }
         end(current.getAndSet(begun));
         if (!known.equals(settings)) {
             begun.reconfigure(settings); // the settings changed meanwhile
@@ -82,7 +101,7 @@ public final class Leadership implements AutoCloseable {
         lock.lock();
         try {
             configured = changed;
-            use(changed.withMemoryCap(memoryCapBytes));
+            use(effective());
         } finally {
             lock.unlock();
         }
@@ -93,7 +112,7 @@ public final class Leadership implements AutoCloseable {
         lock.lock();
         try {
             memoryCapBytes = bytes;
-            LeaderSettings capped = configured.withMemoryCap(bytes);
+            LeaderSettings capped = effective();
             if (!capped.equals(settings)) {
                 log.info(
                         "STREAM: the heaps of the nodes have changed max_memory to {} MB",
@@ -103,6 +122,23 @@ public final class Leadership implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Adds JetStream to the settings, like {@link #reconfigure}. The cluster must have its feature level. */
+    public void configureJetStream(JetStreamSettings changed) {
+        lock.lock();
+        try {
+            if (!changed.equals(jetStream)) {
+                jetStream = changed;
+                use(effective());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private LeaderSettings effective() {
+        return configured.withMemoryCap(memoryCapBytes).withJetStream(jetStream);
     }
 
     private void use(LeaderSettings changed) {
@@ -132,6 +168,32 @@ public final class Leadership implements AutoCloseable {
         if (leading != null) {
             leading.acknowledge(nodeId, acks);
         }
+    }
+
+    /**
+     * Passes on a pull, acks or the answer to a flow control request. May be called from any thread; returns at once, with false if this node
+     * does not lead.
+     *
+     * @param onReply called on the leader's thread when a pull has ended or acks are committed; never if the term ends before
+     */
+    public boolean onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
+        return withDeliveries(deliveries -> deliveries.onConsumerRequest(account, request, onReply));
+    }
+
+    /** Like {@link #onConsumerRequest}, and in order with it, for a query about one consumer or a list of them. */
+    public boolean queryConsumers(String account, Query query, Consumer<QueryReply> onReply) {
+        return withDeliveries(
+                deliveries -> deliveries.whenBegun(consumers -> consumers.query(account, query, onReply)));
+    }
+
+    /** Like {@link #onConsumerRequest}, for a task that needs all earlier acks to be applied, with the retention that follows from them. */
+    public boolean afterAcksCommitted(Runnable task) {
+        return withDeliveries(deliveries -> deliveries.whenBegun(consumers -> deliveries.afterReport(task)));
+    }
+
+    private boolean withDeliveries(Consumer<Deliveries> action) {
+        LeaderTerm leading = current.get();
+        return leading != null && leading.execute(() -> action.accept(leading.deliveries()));
     }
 
     /**
