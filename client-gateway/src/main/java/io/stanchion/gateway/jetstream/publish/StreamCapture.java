@@ -76,10 +76,6 @@ public final class StreamCapture implements Subscriber {
         if (hasChangedSubjects && isRepeated(message)) {
             return true;
         }
-<<<<<<< HEAD
-        context.traffic().onPublish(message.content().readableBytes());
-ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
-=======
         if (RequestInfoHeader.isIn(message)) {
             Message original = RequestInfoHeader.remove(message);
             try {
@@ -94,8 +90,8 @@ ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
     }
 
     private void store(Message message) {
+context.traffic().onPublish(message.content().readableBytes());
         ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
->>>>>>> jetstream
         try {
             PublishConditions.Builder conditions =
                     message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());

@@ -114,7 +114,7 @@ final class ClientServices {
 
     private final Leadership leadership;
     private final ReplicaRole role;
-    private final Inventory inventory;
+    private final AdminParts adminParts;
 
     /**
      * Builds all components without starting them. The client port is reserved but stays closed.
@@ -190,14 +190,10 @@ final class ClientServices {
         this.clientAccounts = new ClientAccounts(
                 config, dataDirectory, gateway, accounts.system().router());
         this.leadership = closeStack.add("leadership", newLeadership(member));
-        this.inventory = new Inventory(
-                replica.machine().view(),
-                replica.machine().messages(),
-                leadership,
-                new ClientLocator(config.cluster().nodeId(), paths),
-                this::logNanos);
+        
         this.role = new ReplicaRole(lines, leadership, replica, access);
         this.jetStream = newJetStream(accounts, links, member, reports);
+this.adminParts = new AdminParts(config, replica, leadership, paths, jetStream);
         reports.register(role);
         replica.log().onSaturationEnded(gateway::resumePublishers);
         links.onClientAddresses(gateway::advertise);
@@ -308,22 +304,9 @@ final class ClientServices {
         return created;
     }
 
-    /** The log's clock. That clock does not advance while this node is a follower; the local time is close enough then. */
-    private long logNanos() {
-        long log = replica.machine().logClockNanos();
-        return replica.raft().isLeader()
-                ? log
-                : Math.max(log, TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
-    }
-
     /** @param condition the health of this node */
     AdminService newAdminService(ClusterLinks links, FeatureLevelUpgrader level, Supplier<NodeInfo> condition) {
-        AdminQueries adminQueries = new AdminQueries(
-                config.streaming().clusterId(),
-                replica.machine().view(),
-                inventory,
-                new StoredMessages(replica.machine().view(), replica.machine().messages()),
-                replica.raft()::isHeardByMajority);
+        
         AdminCommands adminCommands = new AdminCommands(
                 replica.log(),
                 new OldServerCheck(replica.importWait(), access::hasDuplicateServer),
@@ -332,20 +315,9 @@ final class ClientServices {
                 replica::adminPublishRefusal,
                 this::adminPayloadMaxBytes,
                 () -> moreStreaming);
-        NodeStatusCollector nodeStatusCollector = new NodeStatusCollector(
-                config.streaming().clusterId(),
-                config.cluster().nodeId(),
-                replica.raft()::members,
-                condition,
-                links::isConnected,
-                links::sendAdminRequest);
-        return new AdminService(
-                config.cluster().nodeId(),
-                replica.raft(),
-                adminQueries,
-                adminCommands,
-                nodeStatusCollector,
-                links::sendAdminRequest);
+return adminParts.newService(links, adminCommands, condition);
+        
+        
     }
 
     /** Starts accepting streaming requests. They wait in the proposal queue until there is a leader. */
@@ -484,9 +456,7 @@ final class ClientServices {
         return gateway;
     }
 
-    Inventory inventory() {
-        return inventory;
-    }
+    AdminParts adminParts() { return adminParts; }
 
     ReplicaRole role() {
         return role;

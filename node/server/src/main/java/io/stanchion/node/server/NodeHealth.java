@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.gateway.service.LatencyHistogram;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.cluster.HealthCheck;
@@ -19,6 +20,7 @@ record NodeHealth(
     public NodeInfo get() {
         String notReady = healthCheck.notReadyReason();
         StanCounters counted = clients.counters();
+StreamTraffic streams = clients.adminParts().streams().view().traffic();
         NodeInfo.Builder info = NodeInfo.newBuilder()
                 .setNodeId(local.raft().nodeId())
                 .setReached(true)
@@ -27,10 +29,10 @@ record NodeHealth(
                 .setState(notReady.isEmpty() ? member.comparison().status().disagreement() : notReady)
                 .setUptimeMillis(Duration.between(start, Instant.now()).toMillis())
                 .setConnections(Math.toIntExact(clients.gateway().metrics().connections()))
-                .setPublishedMessages(counted.messagesIn())
-                .setPublishedBytes(counted.bytesIn())
-                .setDeliveredMessages(counted.messagesOut())
-                .setDeliveredBytes(counted.bytesOut())
+                .setPublishedMessages(counted.messagesIn() + streams.messagesIn())
+                .setPublishedBytes(counted.bytesIn() + streams.bytesIn())
+                .setDeliveredMessages(counted.messagesOut() + streams.messagesOut())
+                .setDeliveredBytes(counted.bytesOut() + streams.bytesOut())
                 .setRedeliveredMessages(counted.redeliveriesOut())
                 .setDiskFreeBytes(member.disk().freeBytes());
         if (local.raft().isStarted()) {
@@ -38,17 +40,17 @@ record NodeHealth(
                     .setAppliedIndex(Math.max(0, local.raft().appliedIndex()))
                     .setEntriesBehind(local.raft().entriesBehind());
         }
-        addLatency(counted.publishLatency().counts(), info);
+        addLatency(counted.publishLatency().counts(), streams.publishLatency().counts(), info);
         return info.build();
     }
 
-    private static void addLatency(long[] counts, NodeInfo.Builder info) {
+    private static void addLatency(long[] counts, long[] streamCounts, NodeInfo.Builder info) {
         double[] bounds = LatencyHistogram.boundsSeconds();
         for (int i = 0; i < counts.length; i++) {
             info.addPublishLatency(LatencyInfo.newBuilder()
                     .setUpToMicros(
                             Double.isInfinite(bounds[i]) ? 0 : Math.round(bounds[i] * TimeUnit.SECONDS.toMicros(1)))
-                    .setPublishes(counts[i]));
+                    .setPublishes(counts[i] + streamCounts[i]));
         }
     }
 }

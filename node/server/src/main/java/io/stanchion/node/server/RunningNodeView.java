@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -167,8 +168,12 @@ record RunningNodeView(
 
     @Override
     public Inventory inventory() {
-        return clients.inventory();
-    }
+        return clients.adminParts().inventory(); }
+
+@Override
+public Optional<StreamInventory> jetStream() {
+return clients.jetStream() == null ? Optional.empty() : Optional.of(clients.adminParts().streams());
+}
 
     @Override
     public ConnectionDirectory connections() {

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import io.stanchion.proto.jetstream.ConsumerActivity;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.ConsumerProgress;
@@ -55,6 +56,9 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     private boolean isNew;
     private long acknowledgedNanos;
 
+/** The last ack that has settled a message, or the first delivery after which no ack came. Only for operators. */
+private long unacknowledgedSinceNanos;
+
     /** When the consumer was last in use, for its {@code inactive_threshold}. */
     private long activeNanos;
 
@@ -90,6 +94,7 @@ final class JetStreamDemand implements OnDemandMember.Demand {
                 new MessageSender.Parts(cursor, sequences, redeliveries, acks, receivers, pacer),
                 isCreated);
         acknowledgedNanos = state.record().getProgress().getAcknowledgedNanos();
+unacknowledgedSinceNanos = Math.max(acknowledgedNanos, state.record().getProgress().getDeliveredNanos());
         activeNanos = logNanos.getAsLong();
     }
 
@@ -215,7 +220,11 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         if (member.inferDelivered(Acknowledgements.lastOf(acked, others))) {
             cursor.verifyPending();
         }
-        long until = acks.apply(acked, others, now);
+        long pendingBefore = member.pending().size();
+long until = acks.apply(acked, others, now);
+if (member.pending().size() < pendingBefore) {
+unacknowledgedSinceNanos = now;
+}
         acknowledgedNanos = now;
         activeNanos = receivers instanceof WaitingPulls ? now : activeNanos;
         member.markChanged();
@@ -287,12 +296,21 @@ final class JetStreamDemand implements OnDemandMember.Demand {
                         .setLastActiveNanos(acknowledgedNanos))
                 .setNumAckPending(pending.size())
                 .setNumRedelivered(member.index().redeliveredMessages())
-                .setNumPending(cursor.count());
+                .setNumPending(cursor.count()).setActivity(activity());
         receivers.addTo(info, touch());
         return info.build();
     }
 
-    // Turns and timers
+    private ConsumerActivity.Builder activity() {
+ConsumerActivity.Builder activity = ConsumerActivity.newBuilder()
+.setUnacknowledgedSinceNanos(member.pending().isEmpty() ? 0 : unacknowledgedSinceNanos)
+.setExhausted(redeliveries.exhausted().size());
+redeliveries.exhausted().ranges().forEach(range -> activity.setLastExhausted(range.last()));
+Range worst = member.index().mostRedelivered();
+return worst == null ? activity : activity.setWorstSequence(worst.first()).setWorstRedeliveries(worst.redeliveries());
+}
+
+// Turns and timers
 
     /** Returns the present time, and records it if the consumer has been in use until now. */
     private long touch() {
@@ -308,7 +326,8 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         long now = touch();
         cursor.follow();
         if (cursor.isCounted()) {
-            sender.takeTurn(now);
+            unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
+sender.takeTurn(now);
         }
         member.onServed();
     }

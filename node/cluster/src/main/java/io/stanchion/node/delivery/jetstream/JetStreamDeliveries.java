@@ -222,7 +222,8 @@ public final class JetStreamDeliveries implements JetStreamSink {
 
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
-        outboxOf(member).add(destination, message);
+        ports.traffic().onDelivered(message.size());
+outboxOf(member).add(destination, message);
     }
 
     @Override

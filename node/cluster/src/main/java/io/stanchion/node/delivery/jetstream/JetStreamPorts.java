@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery.jetstream;
 
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.raftsm.store.stream.StreamReader;
@@ -14,4 +15,4 @@ import java.util.function.Function;
  * @param advisories receives the name of the account and an event, on the leader's thread
  */
 public record JetStreamPorts(
-        Function<String, Router> routers, StreamReader streams, BiConsumer<String, Advisory> advisories) {}
+        Function<String, Router> routers, StreamReader streams, BiConsumer<String, Advisory> advisories, StreamTraffic traffic) {}

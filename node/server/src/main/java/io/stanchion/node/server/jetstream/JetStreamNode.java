@@ -1,5 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
@@ -77,7 +78,7 @@ public final class JetStreamNode implements AutoCloseable {
                 .serveJetStream(() -> new JetStreamPorts(
                         account -> parts.accounts().named(account).router(),
                         parts.machine().streams(),
-                        this::publish));
+                        this::publish, resources.traffic()));
     }
 
     private JetStreamService newService(Account account) {
@@ -225,7 +226,15 @@ public final class JetStreamNode implements AutoCloseable {
         return services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
     }
 
-    public LeaderCalls calls() {
+    String domain() {
+return configured.domain();
+}
+
+public StreamTraffic traffic() {
+return resources.traffic();
+}
+
+public LeaderCalls calls() {
         return calls;
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.store.stream.StreamEntry;
 import java.util.OptionalLong;
 import io.stanchion.gateway.service.StreamTraffic;
@@ -52,13 +53,21 @@ public record NodeJetStreamView(StanchionStateMachine machine, @Nullable JetStre
 
     @Override
     public AccountUsage usage(String account) {
-        return machine.streams().usage(account);
+        return isOpen() ? machine.streams().usage(account) : AccountUsage.getDefaultInstance();
     }
 
-    /** Waits for apply once for each account, not for each stream. */
+    /** False during the start, and while a checkpoint is being installed. */
+private boolean isOpen() {
+return !machine.view().settings().equals(ReplicatedSettings.NONE);
+}
+
+/** Waits for apply once for each account, not for each stream. */
     @Override
     public List<StoredStream> streams() {
-        StreamReader reader = machine.streams();
+        if (!isOpen()) {
+return List.of();
+}
+StreamReader reader = machine.streams();
         List<StoredStream> streams = new ArrayList<>();
         reader.all().stream().collect(Collectors.groupingBy(StreamEntry::account)).forEach((account, entries) -> {
             Map<String, Long> ids = entries.stream().collect(Collectors.toMap(entry -> entry.config().getName(), StreamEntry::id));
