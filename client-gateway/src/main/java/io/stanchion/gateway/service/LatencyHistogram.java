@@ -27,7 +27,7 @@ public final class LatencyHistogram {
     private final LongAdder[] buckets = new LongAdder[BOUNDS_MICROS.length + 1];
     private final LongAdder totalMicros = new LongAdder();
 
-    LatencyHistogram() {
+    public LatencyHistogram() {
         Arrays.setAll(buckets, i -> new LongAdder());
     }
 
