@@ -6,6 +6,8 @@ import io.stanchion.gateway.jetstream.json.FlatJson;
 import io.stanchion.gateway.jetstream.json.Json;
 import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.gateway.jetstream.reply.Headers;
+import io.stanchion.proto.AccountLimits;
+import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.jetstream.AccountQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.StepDownQuery;
@@ -25,8 +27,15 @@ final class ClusterApi {
             ApiCounters counters = context.counters();
             AccountInfoJson.Api api =
                     new AccountInfoJson.Api(Headers.API_LEVEL, counters.requests(), counters.errors());
-            call.respond(AccountInfoJson.of(reply.getAccount(), context.domain(), api));
+            call.respond(AccountInfoJson.of(reply.getAccount(), limitsOf(context.service()), context.domain(), api));
         });
+    }
+
+    private static JetStreamAccountLimits limitsOf(JetStreamContext service) {
+        return service.settings().get().getAccountsList().stream()
+                .filter(limits -> limits.getAccount().equals(service.account()))
+                .findFirst()
+                .orElse(AccountLimits.UNLIMITED);
     }
 
     static void stepDown(ApiCall call) throws ApiException {

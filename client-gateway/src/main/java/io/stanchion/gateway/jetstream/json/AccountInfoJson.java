@@ -2,7 +2,6 @@ package io.stanchion.gateway.jetstream.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.proto.command.JetStreamAccountLimits;
-import io.stanchion.proto.jetstream.AccountInfo;
 import io.stanchion.proto.jetstream.AccountUsage;
 
 /** The usage and the limits of an account. */
@@ -47,8 +46,7 @@ public record AccountInfoJson(
         }
     }
 
-    public static AccountInfoJson of(AccountInfo info, String domain, Api api) {
-        AccountUsage usage = info.getUsage();
+    public static AccountInfoJson of(AccountUsage usage, JetStreamAccountLimits limits, String domain, Api api) {
         return new AccountInfoJson(
                 usage.getMemory(),
                 usage.getStorage(),
@@ -56,7 +54,7 @@ public record AccountInfoJson(
                 usage.getReservedStorage(),
                 usage.getStreams(),
                 usage.getConsumers(),
-                Limits.of(info.getLimits()),
+                Limits.of(limits),
                 domain,
                 api);
     }

@@ -5,7 +5,6 @@ import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.proto.jetstream.AccountInfo;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
@@ -116,9 +115,7 @@ final class LeaderQueries implements LeaderWork {
 
     private QueryReply accountInfo(String account) {
         return QueryReply.newBuilder()
-                .setAccount(AccountInfo.newBuilder()
-                        .setUsage(machine.streams().usage(account))
-                        .setLimits(machine.view().settings().jetStream().of(account)))
+                .setAccount(machine.streams().usage(account))
                 .build();
     }
 
