@@ -1,10 +1,10 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.service.StreamTraffic;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.jetstream.publish.Publishers;
+import io.stanchion.gateway.service.StreamTraffic;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,7 +22,7 @@ public final class JetStreamResources implements AutoCloseable {
     private final Executor worker;
     private final ClientMemory memory;
     private final Publishers publishers = new Publishers();
-private final StreamTraffic traffic = new StreamTraffic();
+    private final StreamTraffic traffic = new StreamTraffic();
 
     public JetStreamResources() {
         this(
@@ -55,10 +55,10 @@ private final StreamTraffic traffic = new StreamTraffic();
     }
 
     public StreamTraffic traffic() {
-return traffic;
-}
+        return traffic;
+    }
 
-Publishers publishers() {
+    Publishers publishers() {
         return publishers;
     }
 

@@ -51,7 +51,8 @@ public final class JetStreamService implements AutoCloseable {
                 context.log(),
                 refusals,
                 responses,
-                context.resources().publishers(), context.resources().traffic());
+                context.resources().publishers(),
+                context.resources().traffic());
     }
 
     /** Tells the clients of an account without JetStream so, until the result is closed. */

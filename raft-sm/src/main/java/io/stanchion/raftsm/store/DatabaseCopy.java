@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.store;
 
-import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.MachineTotals;
+import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.raftsm.model.version.NewerVersionException;
 import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import io.stanchion.raftsm.store.codec.MessageReader;
@@ -21,10 +21,10 @@ public final class DatabaseCopy {
      * @param position the last entry that was applied to the copy
      */
     public record Content(LogPosition position, MachineTotals totals, StreamTotals streams) {
-public static Content of(MachineState state, LogPosition position) {
-return new Content(position, state.totals(), StreamTotals.of(state.streams()));
-}
-}
+        public static Content of(MachineState state, LogPosition position) {
+            return new Content(position, state.totals(), StreamTotals.of(state.streams()));
+        }
+    }
 
     /** What is done while a copy is open. */
     @FunctionalInterface

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.jetstream.json;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -14,6 +13,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.stanchion.proto.JetStreamError;
 import java.io.ByteArrayOutputStream;
@@ -80,11 +80,11 @@ public final class Json {
     }
 
     /** A record as a tree, for documents that contain it. */
-public static ObjectNode tree(Record content) {
-    return MAPPER.valueToTree(content);
-}
+    public static ObjectNode tree(Record content) {
+        return MAPPER.valueToTree(content);
+    }
 
-/** One object with a field {@code type}, followed by the components of all parts. */
+    /** One object with a field {@code type}, followed by the components of all parts. */
     public static byte[] write(String type, Record... parts) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json = MAPPER.createGenerator(bytes)) {

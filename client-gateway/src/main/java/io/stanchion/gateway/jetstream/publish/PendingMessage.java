@@ -45,7 +45,7 @@ final class PendingMessage implements StreamPublication, Runnable {
     private final int recordBytes;
     private final int overheadBytes;
     private final long arrivedNanos = System.nanoTime();
-private byte[] record;
+    private byte[] record;
 
     /** A retained slice of the message, which keeps its memory reserved. */
     private @Nullable ByteBuf largeData;
@@ -186,7 +186,7 @@ private byte[] record;
 
     @Override
     public void onStored(long sequence) {
-stream.context().traffic().onStored(System.nanoTime() - arrivedNanos);
+        stream.context().traffic().onStored(System.nanoTime() - arrivedNanos);
         if (ackTo != null) {
             stream.context().responses().send(ackTo, stream.acks().stored(sequence));
         }

@@ -1,10 +1,10 @@
 package io.stanchion.gateway.jetstream.publish;
 
-import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.gateway.service.StreamTraffic;
 
 /**
  * What the streams of one account need to store messages.
@@ -18,4 +18,5 @@ public record PublishContext(
         StreamLog log,
         FencedRefusals refusals,
         Responses responses,
-        Publishers publishers, StreamTraffic traffic) {}
+        Publishers publishers,
+        StreamTraffic traffic) {}

@@ -90,7 +90,7 @@ public final class StreamCapture implements Subscriber {
     }
 
     private void store(Message message) {
-context.traffic().onPublish(message.content().readableBytes());
+        context.traffic().onPublish(message.content().readableBytes());
         ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
             PublishConditions.Builder conditions =

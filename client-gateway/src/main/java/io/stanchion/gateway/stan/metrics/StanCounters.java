@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan.metrics;
 
-import io.stanchion.gateway.service.LatencyHistogram;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.gateway.service.LatencyHistogram;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;

@@ -119,7 +119,9 @@ class EncryptedIT {
         cluster.restart(old);
 
         for (TestNode node : cluster.nodes()) {
-            assertThat(findSecrets(node.data(), SECRETS)).as("on node %s", node.id()).isEmpty();
+            assertThat(findSecrets(node.data(), SECRETS))
+                    .as("on node %s", node.id())
+                    .isEmpty();
             node.stopAbruptly();
             assertThat(findSecrets(node.data(), SECRETS))
                     .as("on node %s, stopped", node.id())

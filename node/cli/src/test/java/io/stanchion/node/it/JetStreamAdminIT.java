@@ -1,19 +1,20 @@
 package io.stanchion.node.it;
 
+import static io.stanchion.node.it.JetStreamClient.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.AfterEach;
-import java.io.IOException;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.nats.client.Connection;
-import io.nats.client.Options;
-import io.nats.client.Nats;
-import static io.stanchion.node.it.JetStreamClient.eventually;
+import org.junit.jupiter.api.TestInstance;
 
 /** What an operator sees of streams and their consumers, through a node that follows. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -55,7 +56,8 @@ class JetStreamAdminIT {
     }
 
     private void assertPrints(String expected, String... words) {
-        eventually(() -> assertThat(Shell.run(follower, words).out().replaceAll("\\s+", " ")).containsPattern(expected));
+        eventually(() -> assertThat(Shell.run(follower, words).out().replaceAll("\\s+", " "))
+                .containsPattern(expected));
     }
 
     @Test
@@ -66,13 +68,21 @@ class JetStreamAdminIT {
         js.pull(5).receives(1, 2);
         assertPrints("SHOP/S 5 \\d+ B 1 5 .* ago 1 limits s.>", "streams");
         assertPrints("SHOP/S C 5 .* 2/2 .* 0 0 1 waiting pull", "consumers", "SHOP/S");
-        assertPrints("2 messages are delivered and not acknowledged.* That is its max_ack_pending", "explain", "SHOP/S", "C");
-        assertThat(follower.page("/api/consumers?stream=S").at("/stream_consumers/0/unacknowledged_millis").asLong())
+        assertPrints(
+                "2 messages are delivered and not acknowledged.* That is its max_ack_pending",
+                "explain",
+                "SHOP/S",
+                "C");
+        assertThat(follower.page("/api/consumers?stream=S")
+                        .at("/stream_consumers/0/unacknowledged_millis")
+                        .asLong())
                 .isBetween(1L, TimeUnit.HOURS.toMillis(1));
         assertThat(cluster.awaitLeader().metrics())
                 .contains("stanchion_stream_consumer_lag_messages{account=\"SHOP\",consumer=\"C\",stream=\"S\"} 5.0");
-        assertThat(follower.page("/api/cluster").findValues("published_messages")).anyMatch(count -> count.asLong() >= 5);
-        assertThat(follower.page("/api/cluster").findValues("delivered_messages")).anyMatch(count -> count.asLong() >= 2);
+        assertThat(follower.page("/api/cluster").findValues("published_messages"))
+                .anyMatch(count -> count.asLong() >= 5);
+        assertThat(follower.page("/api/cluster").findValues("delivered_messages"))
+                .anyMatch(count -> count.asLong() >= 2);
     }
 
     @Test
@@ -110,7 +120,8 @@ class JetStreamAdminIT {
     @Test
     void shouldSayWhatWasMeant() throws IOException {
         js.createConsumer();
-        assertThat(Shell.run(follower, "explain", "S", "c").err()).isEqualTo("stream S has no consumer \"c\"; did you mean \"C\"?");
+        assertThat(Shell.run(follower, "explain", "S", "c").err())
+                .isEqualTo("stream S has no consumer \"c\"; did you mean \"C\"?");
         assertThat(Shell.run(follower, "peek", "S").err()).contains("there is no channel \"S\"", "S is a stream");
     }
 
@@ -136,6 +147,7 @@ class JetStreamAdminIT {
 
     private static JsonReply request(Connection operator, String subject, String json) throws InterruptedException {
         byte[] body = JsonReply.quoted(json).getBytes(UTF_8);
-        return JsonReply.parse(new String(operator.request(subject, body, JetStreamClient.WAIT).getData(), UTF_8));
+        return JsonReply.parse(
+                new String(operator.request(subject, body, JetStreamClient.WAIT).getData(), UTF_8));
     }
 }

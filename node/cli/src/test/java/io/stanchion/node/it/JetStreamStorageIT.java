@@ -1,26 +1,26 @@
 package io.stanchion.node.it;
 
-import java.util.concurrent.TimeUnit;
-import java.io.StringWriter;
-import java.io.PrintWriter;
-import io.stanchion.testkit.Soak;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.List;
-import io.stanchion.node.cli.command.CommandTree;
-import org.junit.jupiter.api.io.TempDir;
-import java.io.ByteArrayOutputStream;
-import org.junit.jupiter.api.Test;
-import com.fasterxml.jackson.databind.JsonNode;
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Connection;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.ObjectStoreConfiguration;
-import static io.stanchion.node.it.JetStreamClient.eventually;
-
-import io.nats.client.Connection;
+import io.stanchion.node.cli.command.CommandTree;
+import io.stanchion.testkit.Soak;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Backups, rebuilt nodes, encryption, digests and the memory budget, with a stream, a consumer, a bucket and an object. */
 @Soak
@@ -29,7 +29,14 @@ class JetStreamStorageIT {
     private static final List<String> COMPARE_OFTEN = List.of("compare_interval: \"1s\"");
     private static final String MESSAGE_ID = "Nats-Msg-Id: identifier-of-mine";
     private static final String[] SECRETS = {
-        "subject-of-mine", "words-of-mine", "header-of-mine", "identifier-of-mine", "consumer-of-mine", "bucket-of-mine", "key-of-mine", "object-of-mine"
+        "subject-of-mine",
+        "words-of-mine",
+        "header-of-mine",
+        "identifier-of-mine",
+        "consumer-of-mine",
+        "bucket-of-mine",
+        "key-of-mine",
+        "object-of-mine"
     };
     private static final byte[] OBJECT = "words-of-mine".repeat(30_000).getBytes(UTF_8);
 
@@ -43,7 +50,10 @@ class JetStreamStorageIT {
     /** Returns the output of a command that succeeds. */
     private static String run(String... words) {
         StringWriter out = new StringWriter();
-        int status = CommandTree.create().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(out, true)).execute(words);
+        int status = CommandTree.create()
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(out, true))
+                .execute(words);
         assertThat(status).as(out.toString()).isZero();
         return out.toString();
     }
@@ -52,19 +62,25 @@ class JetStreamStorageIT {
     private static void fill(TestCluster cluster) throws Exception {
         try (JetStreamClient js = connect(cluster)) {
             js.createStreamOfFive("'duplicate_window':" + TimeUnit.HOURS.toNanos(1));
-            js.publish("s.subject-of-mine", "words-of-mine", MESSAGE_ID, "Note: header-of-mine").has("'seq':6");
+            js.publish("s.subject-of-mine", "words-of-mine", MESSAGE_ID, "Note: header-of-mine")
+                    .has("'seq':6");
             js.deleteMessage(3).succeeds();
-            js.putConsumer("consumer-of-mine", "'ack_policy':'explicit','filter_subject':'s.subject-of-mine'").succeeds();
+            js.putConsumer("consumer-of-mine", "'ack_policy':'explicit','filter_subject':'s.subject-of-mine'")
+                    .succeeds();
             js.createConsumer("'ack_wait':" + TimeUnit.HOURS.toNanos(1));
             List<JetStreamFrame> delivered = js.pull(3).receives(1, 2, 4);
             js.ack(delivered.get(0), "");
             js.ack(delivered.get(2), "");
 
             Connection library = js.library();
-            library.keyValueManagement().create(KeyValueConfiguration.builder().name("bucket-of-mine").build());
+            library.keyValueManagement()
+                    .create(KeyValueConfiguration.builder()
+                            .name("bucket-of-mine")
+                            .build());
             library.keyValue("bucket-of-mine").put("key-of-mine", "old");
             library.keyValue("bucket-of-mine").put("key-of-mine", "words-of-mine");
-            library.objectStoreManagement().create(ObjectStoreConfiguration.builder().name("objects").build());
+            library.objectStoreManagement()
+                    .create(ObjectStoreConfiguration.builder().name("objects").build());
             library.objectStore("objects").put("object-of-mine", OBJECT);
         }
     }
@@ -110,7 +126,8 @@ class JetStreamStorageIT {
             fill(cluster);
             String config = first.file().toString();
             run("backup", backups.toString(), "-c", config);
-            assertThat(run("backup", "verify", backups.toString(), "-c", config)).contains("messages in 3 streams");
+            assertThat(run("backup", "verify", backups.toString(), "-c", config))
+                    .contains("messages in 3 streams");
 
             TestNode emptied = cluster.awaitFollower();
             emptied.stopAbruptly();
@@ -121,7 +138,8 @@ class JetStreamStorageIT {
             assertFilled(cluster);
 
             cluster.nodes().forEach(TestNode::stopAbruptly);
-            assertThat(run("check-upgrade", first.data().toString(), "-c", config)).contains("messages in 3 streams");
+            assertThat(run("check-upgrade", first.data().toString(), "-c", config))
+                    .contains("messages in 3 streams");
             assertThat(EncryptedIT.findSecrets(backups, SECRETS)).isEmpty();
             for (TestNode node : cluster.nodes()) {
                 assertThat(EncryptedIT.findSecrets(node.data(), SECRETS)).isEmpty();
@@ -144,12 +162,14 @@ class JetStreamStorageIT {
         try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED, 1)) {
             TestNode node = cluster.awaitLeader();
             fill(cluster);
-            eventually(() -> assertThat(run("backup", backups.toString(), "-c", node.file().toString()))
+            eventually(() -> assertThat(
+                            run("backup", backups.toString(), "-c", node.file().toString()))
                     .contains("0 messages in 0 channels and 10 messages in 3 streams"));
             assertThat(run("backup", "list", backups.toString())).containsPattern("STREAMS.*\\R.* 0 +3 +10 ");
 
             node.stop();
-            assertThat(String.join("\n", EncryptedIT.findSecrets(node.data(), SECRETS))).contains(SECRETS);
+            assertThat(String.join("\n", EncryptedIT.findSecrets(node.data(), SECRETS)))
+                    .contains(SECRETS);
         }
     }
 
@@ -166,15 +186,23 @@ class JetStreamStorageIT {
                 assertThat(++created).as("consumers in 1 MB").isLessThan(250);
             }
 
-            assertThat(js.putConsumer("last", description).text("/error/description")).contains("memory");
-            assertThat(js.api("STREAM.CREATE.T", "'name':'T'," + description + ",'metadata':{'a':'" + "x".repeat(50_000) + "'}")
+            assertThat(js.putConsumer("last", description).text("/error/description"))
+                    .contains("memory");
+            assertThat(js.api(
+                                    "STREAM.CREATE.T",
+                                    "'name':'T'," + description + ",'metadata':{'a':'" + "x".repeat(50_000) + "'}")
                             .text("/error/description"))
                     .contains("memory");
-            assertThat(node.page("/streaming/memoryz").at("/state/users/0/bytes").asLong()).isGreaterThan(created * 4_000L);
+            assertThat(node.page("/streaming/memoryz")
+                            .at("/state/users/0/bytes")
+                            .asLong())
+                    .isGreaterThan(created * 4_000L);
             js.publish("s.a", "still stored").succeeds();
 
             js.deleteStreams();
-            eventually(() -> assertThat(node.page("/streaming/memoryz").at("/state/bytes").asLong()).isEqualTo(unused));
+            eventually(() -> assertThat(
+                            node.page("/streaming/memoryz").at("/state/bytes").asLong())
+                    .isEqualTo(unused));
         }
     }
 }

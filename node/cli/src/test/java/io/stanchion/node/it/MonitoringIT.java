@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class MonitoringIT extends ClusterTestBase {
     /** This cluster has no JetStream. StreamMetricsTest checks the names of its metrics. */
-private static final Pattern METRIC = Pattern.compile("\\bstanchion_(?!stream_|jetstream_)[a-z_]+\\b");
+    private static final Pattern METRIC = Pattern.compile("\\bstanchion_(?!stream_|jetstream_)[a-z_]+\\b");
 
     /** What differs from node to node. */
     private static JsonNode truth(TestNode node, String path) {

@@ -1,10 +1,10 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.node.admin.stream.StreamInventory;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.stanchion.node.admin.Inventory.BusyLeaderException;
 import io.stanchion.node.admin.Inventory.NotLeaderException;
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;
@@ -39,7 +39,7 @@ public final class AdminQueries {
     private final String clusterId;
     private final ReplicaView replica;
     private final Inventory inventory;
-private final StreamQueries streams;
+    private final StreamQueries streams;
     private final StoredMessages messages;
     private final BooleanSupplier isHeardByMajority;
 
@@ -47,12 +47,14 @@ private final StreamQueries streams;
     public AdminQueries(
             String clusterId,
             ReplicaView replica,
-            Inventory inventory, StreamInventory streams, StoredMessages messages,
+            Inventory inventory,
+            StreamInventory streams,
+            StoredMessages messages,
             BooleanSupplier isHeardByMajority) {
         this.clusterId = clusterId;
         this.replica = replica;
         this.inventory = inventory;
-this.streams = new StreamQueries(streams);
+        this.streams = new StreamQueries(streams);
         this.messages = messages;
         this.isHeardByMajority = isHeardByMajority;
     }
@@ -78,8 +80,8 @@ this.streams = new StreamQueries(streams);
                 reply.setLeftOut((int) Math.max(0, replica.totals().sessions() - reply.getClientsCount()));
             }
             case STREAMS -> streams.listStreams(request.getStreams().getStream(), reply);
-case STREAM_CONSUMERS -> streams.listConsumers(request.getStreamConsumers(), reply);
-case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, reply);
+            case STREAM_CONSUMERS -> streams.listConsumers(request.getStreamConsumers(), reply);
+            case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, reply);
             case EXPLAIN -> explain(request.getExplain(), reply);
             case PEEK -> peek(request, reply);
             default ->
@@ -94,30 +96,32 @@ case IMPORT_LIMITS -> ImportLimits.list(request.getImportLimits(), replica, repl
         switch (request.getRequestCase()) {
             case CHANNELS -> listChannels(request.getChannels().getChannel(), reply);
             case STREAMS -> streams.listStreams(request.getStreams().getStream(), reply);
-case PEEK -> peek(request, reply);
+            case PEEK -> peek(request, reply);
             default -> throw new AdminException(Refused.UNAVAILABLE, NO_LEADER);
         }
         return reply.addParagraphs("The cluster has no leader. This is what the node has that was asked.");
     }
 
     /** Extends the refusal of a request that names an unknown channel, if a stream may be meant. */
-String withStreamHint(AdminRequest request, String refusal) {
-    String channel = channelOf(request);
-    String hint = channel.isEmpty() || replica.channel(channel) != null ? "" : streams.suggestionFor(channel);
-    if (hint.isEmpty()) {
-        return refusal;
+    String withStreamHint(AdminRequest request, String refusal) {
+        String channel = channelOf(request);
+        boolean isKnown = replica.channel(channel) != null || (request.hasExplain() && streams.exists(channel));
+        String hint = channel.isEmpty() || isKnown ? "" : streams.suggestionFor(channel);
+        if (hint.isEmpty()) {
+            return refusal;
+        }
+        return refusal + (refusal.endsWith("?") ? " " : ". ") + hint;
     }
-    return refusal + (refusal.endsWith("?") ? " " : ". ") + hint;
-}
 
-/** Empty if the request names none. */
-private static String channelOf(AdminRequest request) {
-    FieldDescriptor field = AdminRequest.getDescriptor().findFieldByNumber(request.getRequestCase().getNumber());
-    FieldDescriptor channel = field == null ? null : field.getMessageType().findFieldByName("channel");
-    return channel == null ? "" : (String) ((Message) request.getField(field)).getField(channel);
-}
+    /** Empty if the request names none. */
+    private static String channelOf(AdminRequest request) {
+        FieldDescriptor field = AdminRequest.getDescriptor()
+                .findFieldByNumber(request.getRequestCase().getNumber());
+        FieldDescriptor channel = field == null ? null : field.getMessageType().findFieldByName("channel");
+        return channel == null ? "" : (String) ((Message) request.getField(field)).getField(channel);
+    }
 
-/** The first items, as far as they fit into {@link #LIST_BYTES_MAX}. */
+    /** The first items, as far as they fit into {@link #LIST_BYTES_MAX}. */
     static <T extends Message> List<T> fitting(List<T> items) {
         long bytes = 0;
         for (int i = 0; i < items.size(); i++) {
@@ -169,28 +173,30 @@ private static String channelOf(AdminRequest request) {
     }
 
     /** A channel and a stream can have the same name. Then the request is refused only if neither has the consumer. */
-private void explain(ExplainRequest request, AdminReply.Builder reply)
+    private void explain(ExplainRequest request, AdminReply.Builder reply)
             throws AdminException, NotLeaderException, BusyLeaderException, InterruptedException {
-    if (!streams.exists(request.getChannel())) {
-        explainChannel(request, reply);
-        return;
-    }
-    if (replica.channel(request.getChannel()) != null && hasConsumer(request)) {
-        explainChannel(request, reply);
-        if (!request.getConsumer().isEmpty()) {
+        if (!streams.exists(request.getChannel())) {
+            explainChannel(request, reply);
             return;
         }
+        if (replica.channel(request.getChannel()) != null && hasConsumer(request)) {
+            explainChannel(request, reply);
+            if (!request.getConsumer().isEmpty()) {
+                return;
+            }
+        }
+        reply.addAllParagraphs(streams.explain(request.getChannel(), request.getConsumer()));
     }
-    reply.addAllParagraphs(streams.explain(request.getChannel(), request.getConsumer()));
-}
 
-private boolean hasConsumer(ExplainRequest request) throws NotLeaderException, BusyLeaderException, InterruptedException {
-    return request.getConsumer().isEmpty()
-            || inventory.consumers(request.getChannel()).items().stream()
-                    .anyMatch(consumer -> namesOf(consumer).contains(request.getConsumer()));
-}
+    private boolean hasConsumer(ExplainRequest request)
+            throws NotLeaderException, BusyLeaderException, InterruptedException {
+        return request.getConsumer().isEmpty()
+                || inventory.consumers(request.getChannel()).items().stream()
+                        .anyMatch(consumer -> namesOf(consumer).contains(request.getConsumer()));
+    }
 
-private void explainChannel(ExplainRequest request, AdminReply.Builder reply) throws AdminException, NotLeaderException, BusyLeaderException, InterruptedException {
+    private void explainChannel(ExplainRequest request, AdminReply.Builder reply)
+            throws AdminException, NotLeaderException, BusyLeaderException, InterruptedException {
         ChannelInfo channel = channel(request.getChannel());
         List<ConsumerInfo> all = inventory.consumers(channel.getName()).items();
         List<ConsumerInfo> asked = all.stream()

@@ -67,7 +67,8 @@ public final class AdminService {
             return adminCommands.perform(request).toBuilder().setNodeId(nodeId).build();
         } catch (AdminException e) {
             String reason = String.valueOf(e.getMessage());
-return refusal(e.kind(), e.kind() == Refused.UNKNOWN ? adminQueries.withStreamHint(request, reason) : reason);
+            return refusal(
+                    e.kind(), e.kind() == Refused.UNKNOWN ? adminQueries.withStreamHint(request, reason) : reason);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return refusal(Refused.UNAVAILABLE, "node " + nodeId + " is stopping; ask another one");

@@ -29,19 +29,24 @@ final class StreamQueries {
 
     void listStreams(String name, AdminReply.Builder reply) throws AdminException {
         List<StoredStream> streams = find(name);
-        reply.addAllStreams(AdminQueries.fitting(
-                streams.stream().limit(Inventory.LIST_MAX).map(inventory::summary).toList()));
+        reply.addAllStreams(AdminQueries.fitting(streams.stream()
+                .limit(Inventory.LIST_MAX)
+                .map(inventory::summary)
+                .toList()));
         reply.setLeftOut(streams.size() - reply.getStreamsCount()).setJetstream(inventory.isServed());
     }
 
-    void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply) throws AdminException, InterruptedException {
+    void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply)
+            throws AdminException, InterruptedException {
         List<StoredStream> streams = find(request.getStream());
         List<StreamConsumer> consumers = consumersOf(streams);
         int explained = request.getExplained() ? Math.min(consumers.size(), EXPLAINED_MAX) : 0;
         List<StreamConsumerSummary> summaries = new ArrayList<>(inventory.explained(consumers.subList(0, explained)));
         summaries.addAll(inventory.summaries(consumers.subList(explained, consumers.size())));
         reply.addAllStreamConsumers(AdminQueries.fitting(summaries));
-        int total = streams.stream().mapToInt(stream -> stream.state().getConsumerCount()).sum();
+        int total = streams.stream()
+                .mapToInt(stream -> stream.state().getConsumerCount())
+                .sum();
         reply.setLeftOut(Math.max(0, total - reply.getStreamConsumersCount()));
     }
 
@@ -65,15 +70,21 @@ final class StreamQueries {
             throw new AdminException(
                     Refused.UNKNOWN,
                     "stream " + name + " has no consumer \"" + consumer + "\""
-                            + HumanFormat.didYouMean(consumer, all.stream().map(StreamConsumer::name).toList(), listing));
+                            + HumanFormat.didYouMean(
+                                    consumer,
+                                    all.stream().map(StreamConsumer::name).toList(),
+                                    listing));
         }
-        return inventory.explained(asked).stream().map(StreamConsumerSummary::getExplanation).toList();
+        return inventory.explained(asked).stream()
+                .map(StreamConsumerSummary::getExplanation)
+                .toList();
     }
 
     /** A sentence about the stream that may be meant by a channel that does not exist; empty if there is none. */
     String suggestionFor(String channel) {
         if (exists(channel)) {
-            return channel + " is a stream: \"stanchion streams\" shows it, and the command \"nats stream\" reads and changes it";
+            return channel
+                    + " is a stream: \"stanchion streams\" shows it, and the command \"nats stream\" reads and changes it";
         }
         List<String> near = HumanFormat.near(channel, names());
         return near.isEmpty() ? "" : "There is a stream \"" + near.get(0) + "\"";
@@ -92,7 +103,10 @@ final class StreamQueries {
     }
 
     private List<String> names() {
-        return inventory.streams().stream().limit(Inventory.LIST_MAX).map(StoredStream::qualifiedName).toList();
+        return inventory.streams().stream()
+                .limit(Inventory.LIST_MAX)
+                .map(StoredStream::qualifiedName)
+                .toList();
     }
 
     private List<StreamConsumer> consumersOf(List<StoredStream> streams) throws AdminException, InterruptedException {
@@ -104,7 +118,8 @@ final class StreamQueries {
         try {
             return inventory.consumers(streams);
         } catch (TimeoutException e) {
-            throw new AdminException(Refused.UNAVAILABLE, "the leader is overloaded, or has just changed; try again in a moment");
+            throw new AdminException(
+                    Refused.UNAVAILABLE, "the leader is overloaded, or has just changed; try again in a moment");
         }
     }
 }

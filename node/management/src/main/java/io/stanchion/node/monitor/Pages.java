@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -85,11 +84,11 @@ public final class Pages {
     }
 
     /** As {@link #find}, for the JetStream details of one account. HTTP has no such page. */
-public Page jetStreamAccount(Map<String, String> parameters) {
-    return orReason(() -> onceApplied(() -> server.jetStreamAccount(new Query(parameters))));
-}
+    public Page jetStreamAccount(Map<String, String> parameters) {
+        return orReason(() -> onceApplied(() -> server.jetStreamAccount(new Query(parameters))));
+    }
 
-Page get(RequestTarget target) {
+    Page get(RequestTarget target) {
         Page page = orReason(target.path(), target.query());
         if (page.status() != Page.NOT_FOUND) {
             requests.computeIfAbsent(target.path(), unused -> new LongAdder()).increment();
@@ -102,14 +101,16 @@ Page get(RequestTarget target) {
     }
 
     private interface Source {
-    Page get() throws BadQueryException;
-}
+        Page get() throws BadQueryException;
+    }
 
-private Page orReason(String path, Query query) {
-    return orReason(() -> find(path, query));
-}
+    private Page orReason(String path, Query query) {
+        return orReason(() -> find(path, query));
+    }
 
-private static Page orReason(Source page) { try { return page.get();
+    private static Page orReason(Source page) {
+        try {
+            return page.get();
         } catch (BadQueryException e) {
             return Page.text(Page.BAD_REQUEST, "text/plain", e.reason());
         }
@@ -129,7 +130,8 @@ private static Page orReason(Source page) { try { return page.get();
             case "/leafz" -> network.leafs(query);
             case "/accountz" -> accounts.accounts(query);
             case "/accstatz" -> traffic.accounts(query);
-            case "/jsz" -> node.jetStream().isEmpty() ? server.jetStream(query) : onceApplied(() -> server.jetStream(query));
+            case "/jsz" ->
+                node.jetStream().isEmpty() ? server.jetStream(query) : onceApplied(() -> server.jetStream(query));
             case "/streaming", "/streaming/" -> withBasePath(streaming.index());
             case "/streaming/serverz" -> streaming.server(); // old readiness probes ask it, before there is a leader
             case "/streaming/storez" -> onceApplied(streaming::store);

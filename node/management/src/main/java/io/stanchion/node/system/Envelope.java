@@ -1,6 +1,5 @@
 package io.stanchion.node.system;
 
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.node.monitor.page.JsonPage;
@@ -9,6 +8,7 @@ import io.stanchion.node.monitor.page.NodeInfo;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Writes replies and events in the format of nats-server: each names its node in an object {@code server}. Thread-safe. */
 final class Envelope {
@@ -17,8 +17,8 @@ final class Envelope {
     private final AtomicLong sequence = new AtomicLong();
     private volatile String cluster;
 
-/** Null if JetStream is off; empty if it has no domain. */
-private volatile @Nullable String jetStreamDomain;
+    /** Null if JetStream is off; empty if it has no domain. */
+    private volatile @Nullable String jetStreamDomain;
 
     Envelope(NodeInfo nodeInfo, InstantSource clock) {
         this.nodeInfo = nodeInfo;
@@ -81,10 +81,10 @@ private volatile @Nullable String jetStreamDomain;
         json.writeStringField("id", nodeInfo.names().serverId());
         JsonPage.text(json, "cluster", cluster);
         String domain = jetStreamDomain;
-JsonPage.text(json, "domain", domain == null ? "" : domain);
-json.writeStringField("ver", nodeInfo.natsVersion());
-json.writeBooleanField("jetstream", domain != null);
-json.writeNumberField("flags", domain == null ? 0 : 1); // the lowest bit stands for JetStream
+        JsonPage.text(json, "domain", domain == null ? "" : domain);
+        json.writeStringField("ver", nodeInfo.natsVersion());
+        json.writeBooleanField("jetstream", domain != null);
+        json.writeNumberField("flags", domain == null ? 0 : 1); // the lowest bit stands for JetStream
         json.writeNumberField("seq", sequence.incrementAndGet());
         json.writeStringField("time", clock.instant().toString());
     }
@@ -95,11 +95,11 @@ json.writeNumberField("flags", domain == null ? 0 : 1); // the lowest bit stands
     }
 
     /** @param domain empty for none */
-void announceJetStream(String domain) {
-    jetStreamDomain = domain;
-}
+    void announceJetStream(String domain) {
+        jetStreamDomain = domain;
+    }
 
-/** Whether a request is meant for this node too. There are no tags here. */
+    /** Whether a request is meant for this node too. There are no tags here. */
     boolean isAddressedBy(RequestOptions options) {
         boolean isExact = options.flag("exact_match");
         return isWanted(options.text("server_name"), nodeInfo.names().serverName(), isExact)

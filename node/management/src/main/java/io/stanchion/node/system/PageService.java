@@ -1,14 +1,14 @@
 package io.stanchion.node.system;
 
-import org.jspecify.annotations.Nullable;
-import io.stanchion.node.monitor.page.JetStreamPages;
 import io.stanchion.node.monitor.Pages;
+import io.stanchion.node.monitor.page.JetStreamPages;
 import io.stanchion.node.monitor.page.JsonPage;
 import io.stanchion.node.monitor.page.Page;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Answers with a page of the monitoring port: {@code CONNZ} with {@code /connz}. */
 final class PageService implements SystemService {
@@ -31,11 +31,20 @@ final class PageService implements SystemService {
             "acc_name");
 
     /** The same for the pages about JetStream. */
-private static final Map<String, Map<String, String>> PARAMETERS_BY_PATH = Map.of(
-        "/healthz", Map.of(),
-        "/jsz", Map.of("account", "acc", "consumer", "consumers", "leader_only", "leader-only", "stream_leader_only", "stream-leader-only"));
+    private static final Map<String, Map<String, String>> PARAMETERS_BY_PATH = Map.of(
+            "/healthz", Map.of(),
+            "/jsz",
+                    Map.of(
+                            "account",
+                            "acc",
+                            "consumer",
+                            "consumers",
+                            "leader_only",
+                            "leader-only",
+                            "stream_leader_only",
+                            "stream-leader-only"));
 
-private static final Map<String, String> STATES = Map.of("0", "open", "1", "closed", "2", "any");
+    private static final Map<String, String> STATES = Map.of("0", "open", "1", "closed", "2", "any");
 
     private final Envelope envelope;
     private final Pages pages;
@@ -46,12 +55,12 @@ private static final Map<String, String> STATES = Map.of("0", "open", "1", "clos
     }
 
     /** Returns null if only the leader is to answer, and this node does not lead. */
-@Override
-public @Nullable String answer(SystemRequest request) throws FailedRequestException {
-    String path = path(request);
-    Page page = pages.find(path, parameters(path, request.options()));
-    return page.body().equals(JetStreamPages.NOT_LEADER) ? null : answer(path, page);
-}
+    @Override
+    public @Nullable String answer(SystemRequest request) throws FailedRequestException {
+        String path = path(request);
+        Page page = pages.find(path, parameters(path, request.options()));
+        return page.body().equals(JetStreamPages.NOT_LEADER) ? null : answer(path, page);
+    }
 
     /** Shows only what belongs to one account, whatever the options say. */
     String answer(SystemRequest request, String account) throws FailedRequestException {
@@ -59,11 +68,13 @@ public @Nullable String answer(SystemRequest request) throws FailedRequestExcept
     }
 
     String answer(String path, String account, RequestOptions options) throws FailedRequestException {
-        Map<String, String> parameters = parameters(path, options); parameters.put("acc", account);
-return answer(path, path.equals("/jsz") ? pages.jetStreamAccount(parameters) : pages.find(path, parameters));
+        Map<String, String> parameters = parameters(path, options);
+        parameters.put("acc", account);
+        return answer(path, path.equals("/jsz") ? pages.jetStreamAccount(parameters) : pages.find(path, parameters));
     }
 
-    private String answer(String path, Page page) throws FailedRequestException { checkJson(page);
+    private String answer(String path, Page page) throws FailedRequestException {
+        checkJson(page);
         return envelope.data(json -> {
             if (path.equals("/healthz")) {
                 json.writeNumberField(
@@ -76,12 +87,13 @@ return answer(path, path.equals("/jsz") ? pages.jetStreamAccount(parameters) : p
     private static void checkJson(Page page) throws FailedRequestException {
         if (!page.isJson()) {
             throw new FailedRequestException(FailedRequestException.FAILED, page.body());
-        } }
+        }
+    }
 
     /** The statistics of an account, without the enclosing page. */
     String accountInfo(String account) throws FailedRequestException {
         Page page = pages.find("/accountz", Map.of("acc", account));
-checkJson(page);
+        checkJson(page);
         return envelope.with(json -> JsonPage.copyField(page.body(), "account_detail", "data", json));
     }
 
@@ -90,7 +102,7 @@ checkJson(page);
     }
 
     private static Map<String, String> parameters(String path, RequestOptions options) {
-Map<String, String> renamed = PARAMETERS_BY_PATH.getOrDefault(path, PARAMETERS);
+        Map<String, String> renamed = PARAMETERS_BY_PATH.getOrDefault(path, PARAMETERS);
         Map<String, String> parameters = new TreeMap<>();
         for (String name : options.values().keySet()) {
             parameters.put(renamed.getOrDefault(name, name), options.text(name));

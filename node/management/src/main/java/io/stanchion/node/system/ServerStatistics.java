@@ -1,7 +1,5 @@
 package io.stanchion.node.system;
 
-import org.jspecify.annotations.Nullable;
-import io.stanchion.node.monitor.page.JetStreamPages;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
@@ -11,6 +9,7 @@ import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkTraffic;
 import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.node.monitor.page.JetStreamPages;
 import io.stanchion.node.monitor.page.JsonRecords;
 import io.stanchion.node.monitor.page.NetworkPages;
 import io.stanchion.node.monitor.page.NodeInfo;
@@ -22,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The statistics that the node publishes every ten seconds, and in reply to the {@code PING} request that discovers servers. */
 final class ServerStatistics implements SystemService {
@@ -77,8 +77,9 @@ final class ServerStatistics implements SystemService {
                 1
                         + routes.size()
                         + gateways.stream()
-                                .mapToInt(Gateway::inboundConnections).sum(),
-JetStreamPages.of(nodeInfo, node).map(JetStreamPages::summary).orElse(null));
+                                .mapToInt(Gateway::inboundConnections)
+                                .sum(),
+                JetStreamPages.of(nodeInfo, node).map(JetStreamPages::summary).orElse(null));
     }
 
     /** Shows the connections to the other nodes as routes. Tools wait for an answer of each active server. */
@@ -145,7 +146,8 @@ JetStreamPages.of(nodeInfo, node).map(JetStreamPages::summary).orElse(null));
             @JsonInclude(NON_DEFAULT) long staleConnections,
             @JsonInclude(NON_EMPTY) List<Route> routes,
             @JsonInclude(NON_EMPTY) List<Gateway> gateways,
-            int activeServers, @Nullable Record jetstream) {}
+            int activeServers,
+            @Nullable Record jetstream) {}
 
     private record Gateway(long gwid, String name, Traffic sent, Traffic received, int inboundConnections) {}
 

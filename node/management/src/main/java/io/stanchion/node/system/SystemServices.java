@@ -68,8 +68,9 @@ public final class SystemServices implements AutoCloseable {
 
     /** @param reload reads the configuration again; returns why nothing has changed, or an empty text */
     public void start(Supplier<String> reload, ScheduledExecutorService timers) {
-        node.jetStream().ifPresent(streams -> envelope.announceJetStream(streams.view().domain()));
-Map<String, SystemService> forAll = new HashMap<>();
+        node.jetStream()
+                .ifPresent(streams -> envelope.announceJetStream(streams.view().domain()));
+        Map<String, SystemService> forAll = new HashMap<>();
         PageService.KINDS.forEach(kind -> forAll.put(kind, pages));
         for (String none : List.of("RAFTZ", "IPQUEUESZ")) { // Raft groups of JetStream, and queues inside nats-server
             forAll.put(none, request -> envelope.data(json -> {}));

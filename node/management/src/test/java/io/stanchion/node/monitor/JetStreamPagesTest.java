@@ -1,27 +1,27 @@
 package io.stanchion.node.monitor;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.HashMap;
+import static io.stanchion.node.admin.stream.StoredStreams.durable;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stanchion.gateway.core.account.Accounts;
-import java.time.InstantSource;
-import io.stanchion.gateway.net.NatsServer;
-import java.time.Instant;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
-import io.stanchion.node.admin.stream.StoredStreams;
-import java.io.IOException;
 import io.stanchion.gateway.net.GatewayConfig;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.stream.Stream;
-import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.stanchion.node.admin.stream.StoredStreams.durable;
-
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.node.admin.stream.StoredStreams;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.Page;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** What the pages say about JetStream. */
 class JetStreamPagesTest {
@@ -49,7 +49,14 @@ class JetStreamPagesTest {
         node.leader = "a";
         NodeInfo.Address address = new NodeInfo.Address("127.0.0.1", 0);
         NodeInfo nodeInfo = new NodeInfo(
-                new NodeInfo.Names("N-id", "N", "S", "orders", "a"), "0.25.6", "2.10.29", address, "RAFT_FILE", true, 0, Instant.EPOCH);
+                new NodeInfo.Names("N-id", "N", "S", "orders", "a"),
+                "0.25.6",
+                "2.10.29",
+                address,
+                "RAFT_FILE",
+                true,
+                0,
+                Instant.EPOCH);
         pages = new Pages(nodeInfo, new NodeInfo.Monitor(address, false, ""), node, InstantSource.system());
     }
 
@@ -70,26 +77,44 @@ class JetStreamPagesTest {
     void shouldReportTheTotalsWithoutDetails() throws IOException {
         JsonNode page = json("/jsz");
 
-        assertThat(Stream.of("/streams", "/consumers", "/messages", "/bytes", "/storage", "/accounts", "/api/total", "/config/max_storage"))
+        assertThat(Stream.of(
+                        "/streams",
+                        "/consumers",
+                        "/messages",
+                        "/bytes",
+                        "/storage",
+                        "/accounts",
+                        "/api/total",
+                        "/config/max_storage"))
                 .extracting(field -> page.at(field).asLong())
                 .containsExactly(2L, 1L, 10L, 1_000L, 1_000L, 2L, 14L, 9_000L);
         assertThat(page.has("account_details") || page.has("disabled")).isFalse();
         assertThat(json("/varz").at("/jetstream/config/domain").asText()).isEqualTo("hub");
-        assertThat(json("/accountz", "acc", "$G").at("/account_detail/jetstream_enabled").asBoolean()).isTrue();
+        assertThat(json("/accountz", "acc", "$G")
+                        .at("/account_detail/jetstream_enabled")
+                        .asBoolean())
+                .isTrue();
     }
 
     @Test
     void shouldAddTheDetailsThatAreAskedFor() throws IOException {
-        assertThat(json("/jsz", "accounts", "true", "offset", "1").at("/account_details").findValuesAsText("name")).containsExactly("BILLING");
+        assertThat(json("/jsz", "accounts", "true", "offset", "1")
+                        .at("/account_details")
+                        .findValuesAsText("name"))
+                .containsExactly("BILLING");
 
         JsonNode stream = json("/jsz", "consumers", "true").at("/account_details/0/stream_detail/0");
         assertThat(stream.at("/name").asText()).isEqualTo("ORDERS");
         assertThat(stream.at("/consumer_detail/0/num_pending").asInt()).isEqualTo(5);
         assertThat(stream.findValues("config")).isEmpty();
 
-        JsonNode configured = json("/jsz", "acc", "$G", "consumers", "true", "config", "true").at("/account_details");
+        JsonNode configured =
+                json("/jsz", "acc", "$G", "consumers", "true", "config", "true").at("/account_details");
         assertThat(configured).hasSize(1);
-        assertThat(configured.at("/0/stream_detail/0/consumer_detail/0/config/durable_name").asText()).isEqualTo("archive");
+        assertThat(configured
+                        .at("/0/stream_detail/0/consumer_detail/0/config/durable_name")
+                        .asText())
+                .isEqualTo("archive");
     }
 
     @Test
@@ -107,7 +132,10 @@ class JetStreamPagesTest {
         assertThat(json("/jsz").at("/meta_cluster").has("replicas")).isFalse();
 
         node.role = "Leader";
-        assertThat(json("/jsz", "leader-only", "true").at("/meta_cluster/replicas/0/name").asText()).isEqualTo("B");
+        assertThat(json("/jsz", "leader-only", "true")
+                        .at("/meta_cluster/replicas/0/name")
+                        .asText())
+                .isEqualTo("B");
     }
 
     @Test
@@ -118,13 +146,22 @@ class JetStreamPagesTest {
 
     @Test
     void shouldCheckTheHealthOfWhatIsNamed() throws IOException {
-        assertThat(get("/healthz", "js-enabled-only", "true").status()).as("without a leader").isEqualTo(200);
+        assertThat(get("/healthz", "js-enabled-only", "true").status())
+                .as("without a leader")
+                .isEqualTo(200);
         assertThat(get("/healthz", "js-server-only", "true").status()).isEqualTo(503);
 
         node.notReady = "";
-        assertThat(get("/healthz", "account", "$G", "stream", "ORDERS", "consumer", "archive").status()).isEqualTo(200);
-        assertThat(get("/healthz", "account", "$G", "stream", "ORDERS", "consumer", "other").status()).isEqualTo(404);
+        assertThat(get("/healthz", "account", "$G", "stream", "ORDERS", "consumer", "archive")
+                        .status())
+                .isEqualTo(200);
+        assertThat(get("/healthz", "account", "$G", "stream", "ORDERS", "consumer", "other")
+                        .status())
+                .isEqualTo(404);
         assertThat(get("/healthz", "stream", "ORDERS").status()).isEqualTo(400);
-        assertThat(json("/healthz", "account", "$G", "stream", "BILLS", "details", "true").at("/errors/0/type").asText()).isEqualTo("STREAM");
+        assertThat(json("/healthz", "account", "$G", "stream", "BILLS", "details", "true")
+                        .at("/errors/0/type")
+                        .asText())
+                .isEqualTo("STREAM");
     }
 }

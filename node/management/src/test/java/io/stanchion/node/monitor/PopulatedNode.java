@@ -1,6 +1,5 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -13,6 +12,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.monitor.page.FaultToleranceStatus;
@@ -31,9 +31,9 @@ public final class PopulatedNode implements NodeView {
     String notReady = "no leader";
     String closed = "no leader";
     String outdated = "";
-String role = "Follower";
-String leader = "";
-Optional<StreamInventory> jetStream = Optional.empty();
+    String role = "Follower";
+    String leader = "";
+    Optional<StreamInventory> jetStream = Optional.empty();
     NetworkStatus network = NetworkStatus.NONE;
     private final StanCounters streaming = new StanCounters();
 
@@ -68,10 +68,14 @@ Optional<StreamInventory> jetStream = Optional.empty();
     }
 
     @Override
-    public String leader() { return leader; }
+    public String leader() {
+        return leader;
+    }
 
-@Override
-public Optional<StreamInventory> jetStream() { return jetStream; }
+    @Override
+    public Optional<StreamInventory> jetStream() {
+        return jetStream;
+    }
 
     @Override
     public FaultToleranceStatus faultTolerance() {

@@ -1,23 +1,23 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.admin.ClientLocator;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.node.cluster.ClusterLinks;
-import io.stanchion.node.delivery.Leadership;
-import io.stanchion.node.admin.StoredMessages;
+import io.stanchion.node.admin.AdminCommands;
 import io.stanchion.node.admin.AdminQueries;
-import io.stanchion.node.admin.stream.StreamInventory;
+import io.stanchion.node.admin.AdminService;
+import io.stanchion.node.admin.ClientLocator;
+import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.admin.NodeStatusCollector;
-import io.stanchion.node.server.jetstream.NodeJetStreamView;
+import io.stanchion.node.admin.StoredMessages;
+import io.stanchion.node.admin.stream.StreamInventory;
+import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.AccountBuses;
-import java.util.concurrent.TimeUnit;
-import io.stanchion.node.admin.Inventory;
-import io.stanchion.node.admin.AdminService;
-import io.stanchion.node.admin.AdminCommands;
+import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.server.jetstream.JetStreamNode;
+import io.stanchion.node.server.jetstream.NodeJetStreamView;
 import io.stanchion.proto.admin.NodeInfo;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the components from which administration and monitoring read channels, streams and consumers. */
 final class AdminParts {
@@ -27,7 +27,12 @@ final class AdminParts {
     private final StreamInventory streams;
 
     /** @param jetStream null if JetStream is off */
-    AdminParts(NodeConfig config, LocalReplica replica, Leadership leadership, AccountBuses paths, @Nullable JetStreamNode jetStream) {
+    AdminParts(
+            NodeConfig config,
+            LocalReplica replica,
+            Leadership leadership,
+            AccountBuses paths,
+            @Nullable JetStreamNode jetStream) {
         this.config = config;
         this.replica = replica;
         this.inventory = new Inventory(
@@ -36,7 +41,10 @@ final class AdminParts {
                 leadership,
                 new ClientLocator(config.cluster().nodeId(), paths),
                 this::logNanos);
-        this.streams = new StreamInventory(new NodeJetStreamView(replica.machine(), jetStream), replica.machine().messages(), this::logNanos);
+        this.streams = new StreamInventory(
+                new NodeJetStreamView(replica.machine(), jetStream),
+                replica.machine().messages(),
+                this::logNanos);
     }
 
     /** The log's clock. That clock does not advance while this node is a follower; the local time is close enough then. */
@@ -47,23 +55,23 @@ final class AdminParts {
                 : Math.max(log, TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
     }
 
-
     /** @param condition the health of this node */
     AdminService newService(ClusterLinks links, AdminCommands adminCommands, Supplier<NodeInfo> condition) {
-AdminQueries adminQueries = new AdminQueries(
+        AdminQueries adminQueries = new AdminQueries(
                 config.streaming().clusterId(),
                 replica.machine().view(),
-                inventory, streams,
+                inventory,
+                streams,
                 new StoredMessages(replica.machine().view(), replica.machine().messages()),
                 replica.raft()::isHeardByMajority);
-NodeStatusCollector nodeStatusCollector = new NodeStatusCollector(
+        NodeStatusCollector nodeStatusCollector = new NodeStatusCollector(
                 config.streaming().clusterId(),
                 config.cluster().nodeId(),
                 replica.raft()::members,
                 condition,
                 links::isConnected,
                 links::sendAdminRequest);
-return new AdminService(
+        return new AdminService(
                 config.cluster().nodeId(),
                 replica.raft(),
                 adminQueries,

@@ -16,14 +16,9 @@ import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.admin.AdminCommands;
-import io.stanchion.node.admin.AdminQueries;
 import io.stanchion.node.admin.AdminService;
-import io.stanchion.node.admin.ClientLocator;
 import io.stanchion.node.admin.ImportWait;
-import io.stanchion.node.admin.Inventory;
-import io.stanchion.node.admin.NodeStatusCollector;
 import io.stanchion.node.admin.OldServerCheck;
-import io.stanchion.node.admin.StoredMessages;
 import io.stanchion.node.calls.CallContext;
 import io.stanchion.node.calls.FollowerAnswers;
 import io.stanchion.node.cluster.ClusterLinks;
@@ -190,10 +185,10 @@ final class ClientServices {
         this.clientAccounts = new ClientAccounts(
                 config, dataDirectory, gateway, accounts.system().router());
         this.leadership = closeStack.add("leadership", newLeadership(member));
-        
+
         this.role = new ReplicaRole(lines, leadership, replica, access);
         this.jetStream = newJetStream(accounts, links, member, reports);
-this.adminParts = new AdminParts(config, replica, leadership, paths, jetStream);
+        this.adminParts = new AdminParts(config, replica, leadership, paths, jetStream);
         reports.register(role);
         replica.log().onSaturationEnded(gateway::resumePublishers);
         links.onClientAddresses(gateway::advertise);
@@ -306,7 +301,7 @@ this.adminParts = new AdminParts(config, replica, leadership, paths, jetStream);
 
     /** @param condition the health of this node */
     AdminService newAdminService(ClusterLinks links, FeatureLevelUpgrader level, Supplier<NodeInfo> condition) {
-        
+
         AdminCommands adminCommands = new AdminCommands(
                 replica.log(),
                 new OldServerCheck(replica.importWait(), access::hasDuplicateServer),
@@ -315,9 +310,7 @@ this.adminParts = new AdminParts(config, replica, leadership, paths, jetStream);
                 replica::adminPublishRefusal,
                 this::adminPayloadMaxBytes,
                 () -> moreStreaming);
-return adminParts.newService(links, adminCommands, condition);
-        
-        
+        return adminParts.newService(links, adminCommands, condition);
     }
 
     /** Starts accepting streaming requests. They wait in the proposal queue until there is a leader. */
@@ -456,7 +449,9 @@ return adminParts.newService(links, adminCommands, condition);
         return gateway;
     }
 
-    AdminParts adminParts() { return adminParts; }
+    AdminParts adminParts() {
+        return adminParts;
+    }
 
     ReplicaRole role() {
         return role;

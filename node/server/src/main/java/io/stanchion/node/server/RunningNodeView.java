@@ -1,6 +1,5 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -16,6 +15,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.config.AdminConfig;
@@ -168,12 +168,15 @@ record RunningNodeView(
 
     @Override
     public Inventory inventory() {
-        return clients.adminParts().inventory(); }
+        return clients.adminParts().inventory();
+    }
 
-@Override
-public Optional<StreamInventory> jetStream() {
-return clients.jetStream() == null ? Optional.empty() : Optional.of(clients.adminParts().streams());
-}
+    @Override
+    public Optional<StreamInventory> jetStream() {
+        return clients.jetStream() == null
+                ? Optional.empty()
+                : Optional.of(clients.adminParts().streams());
+    }
 
     @Override
     public ConnectionDirectory connections() {

@@ -1,11 +1,11 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import io.stanchion.proto.jetstream.ConsumerActivity;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerActivity;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
@@ -56,8 +56,8 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     private boolean isNew;
     private long acknowledgedNanos;
 
-/** The last ack that has settled a message, or the first delivery after which no ack came. Only for operators. */
-private long unacknowledgedSinceNanos;
+    /** The last ack that has settled a message, or the first delivery after which no ack came. Only for operators. */
+    private long unacknowledgedSinceNanos;
 
     /** When the consumer was last in use, for its {@code inactive_threshold}. */
     private long activeNanos;
@@ -94,7 +94,8 @@ private long unacknowledgedSinceNanos;
                 new MessageSender.Parts(cursor, sequences, redeliveries, acks, receivers, pacer),
                 isCreated);
         acknowledgedNanos = state.record().getProgress().getAcknowledgedNanos();
-unacknowledgedSinceNanos = Math.max(acknowledgedNanos, state.record().getProgress().getDeliveredNanos());
+        unacknowledgedSinceNanos =
+                Math.max(acknowledgedNanos, state.record().getProgress().getDeliveredNanos());
         activeNanos = logNanos.getAsLong();
     }
 
@@ -221,10 +222,10 @@ unacknowledgedSinceNanos = Math.max(acknowledgedNanos, state.record().getProgres
             cursor.verifyPending();
         }
         long pendingBefore = member.pending().size();
-long until = acks.apply(acked, others, now);
-if (member.pending().size() < pendingBefore) {
-unacknowledgedSinceNanos = now;
-}
+        long until = acks.apply(acked, others, now);
+        if (member.pending().size() < pendingBefore) {
+            unacknowledgedSinceNanos = now;
+        }
         acknowledgedNanos = now;
         activeNanos = receivers instanceof WaitingPulls ? now : activeNanos;
         member.markChanged();
@@ -296,21 +297,24 @@ unacknowledgedSinceNanos = now;
                         .setLastActiveNanos(acknowledgedNanos))
                 .setNumAckPending(pending.size())
                 .setNumRedelivered(member.index().redeliveredMessages())
-                .setNumPending(cursor.count()).setActivity(activity());
+                .setNumPending(cursor.count())
+                .setActivity(activity());
         receivers.addTo(info, touch());
         return info.build();
     }
 
     private ConsumerActivity.Builder activity() {
-ConsumerActivity.Builder activity = ConsumerActivity.newBuilder()
-.setUnacknowledgedSinceNanos(member.pending().isEmpty() ? 0 : unacknowledgedSinceNanos)
-.setExhausted(redeliveries.exhausted().size());
-redeliveries.exhausted().ranges().forEach(range -> activity.setLastExhausted(range.last()));
-Range worst = member.index().mostRedelivered();
-return worst == null ? activity : activity.setWorstSequence(worst.first()).setWorstRedeliveries(worst.redeliveries());
-}
+        ConsumerActivity.Builder activity = ConsumerActivity.newBuilder()
+                .setUnacknowledgedSinceNanos(member.pending().isEmpty() ? 0 : unacknowledgedSinceNanos)
+                .setExhausted(redeliveries.exhausted().size());
+        redeliveries.exhausted().ranges().forEach(range -> activity.setLastExhausted(range.last()));
+        Range worst = member.index().mostRedelivered();
+        return worst == null
+                ? activity
+                : activity.setWorstSequence(worst.first()).setWorstRedeliveries(worst.redeliveries());
+    }
 
-// Turns and timers
+    // Turns and timers
 
     /** Returns the present time, and records it if the consumer has been in use until now. */
     private long touch() {
@@ -327,7 +331,7 @@ return worst == null ? activity : activity.setWorstSequence(worst.first()).setWo
         cursor.follow();
         if (cursor.isCounted()) {
             unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
-sender.takeTurn(now);
+            sender.takeTurn(now);
         }
         member.onServed();
     }

@@ -169,7 +169,7 @@ final class PushBinding implements Receivers {
     public void addTo(ConsumerInfo.Builder info, long nowNanos) {
         poll(nowNanos);
         info.setPushBound(isActive());
-info.getActivityBuilder().setAwaitsFlowControl(isActive() && unconfirmedBytes >= windowBytes);
+        info.getActivityBuilder().setAwaitsFlowControl(isActive() && unconfirmedBytes >= windowBytes);
     }
 
     @Override

@@ -5,6 +5,8 @@ public record StreamTotals(long streams, long messages) {
     public static StreamTotals of(Streams streams) {
         return new StreamTotals(
                 streams.all().size(),
-                streams.all().stream().mapToLong(stream -> stream.content().messages()).sum());
+                streams.all().stream()
+                        .mapToLong(stream -> stream.content().messages())
+                        .sum());
     }
 }

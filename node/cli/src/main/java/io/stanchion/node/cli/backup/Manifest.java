@@ -31,12 +31,16 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
 
     /** The contents of the backup; -1 if it is encrypted and was not inspected. */
     public record Totals(long channels, long messages, long streams, long streamMessages) {
-static final Totals UNKNOWN = new Totals(-1, -1, -1, -1);
+        static final Totals UNKNOWN = new Totals(-1, -1, -1, -1);
 
-public static Totals of(DatabaseCopy.Content content) {
-return new Totals(content.totals().channels(), content.totals().messages(), content.streams().streams(), content.streams().messages());
-}
-}
+        public static Totals of(DatabaseCopy.Content content) {
+            return new Totals(
+                    content.totals().channels(),
+                    content.totals().messages(),
+                    content.streams().streams(),
+                    content.streams().messages());
+        }
+    }
 
     /** Size of all files, shared or not. */
     public long bytes() {
@@ -56,8 +60,8 @@ return new Totals(content.totals().channels(), content.totals().messages(), cont
         lines.add("index " + position.index());
         lines.add("channels " + totals.channels);
         lines.add("messages " + totals.messages);
-lines.add("streams " + totals.streams);
-lines.add("stream_messages " + totals.streamMessages);
+        lines.add("streams " + totals.streams);
+        lines.add("stream_messages " + totals.streamMessages);
         files.forEach(file -> lines.add(file.line()));
         String content = String.join("\n", lines) + "\n";
         return content + CHECKSUM + checksum(content) + "\n";
@@ -100,9 +104,12 @@ lines.add("stream_messages " + totals.streamMessages);
                         Boolean.parseBoolean(value(values, "encrypted"))),
                 Instant.parse(value(values, "time")),
                 new LogPosition(Long.parseLong(value(values, "term")), Long.parseLong(value(values, "index"))),
-                new Totals(Long.parseLong(value(values, "channels")), Long.parseLong(value(values, "messages")),
-Long.parseLong(values.getOrDefault("streams", "0")), // absent from backups that were made before JetStream
-Long.parseLong(values.getOrDefault("stream_messages", "0"))),
+                new Totals(
+                        Long.parseLong(value(values, "channels")),
+                        Long.parseLong(value(values, "messages")),
+                        Long.parseLong(values.getOrDefault(
+                                "streams", "0")), // absent from backups that were made before JetStream
+                        Long.parseLong(values.getOrDefault("stream_messages", "0"))),
                 List.copyOf(files));
     }
 

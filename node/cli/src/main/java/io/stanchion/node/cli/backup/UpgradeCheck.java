@@ -6,7 +6,6 @@ import io.stanchion.node.storage.DirectoryLock;
 import io.stanchion.node.storage.LogCheck;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.ratis.DryRunReplay;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import java.io.IOException;
@@ -75,7 +74,10 @@ public final class UpgradeCheck {
             return DatabaseCopy.open(copy.directory(), encryption, (state, position) -> {
                 DryRunReplay dryRunReplay = new DryRunReplay(state, position, encryption);
                 LogCheck.dryRunReplay(DataDirectory.logIn(root), dryRunReplay);
-                return new Result("the data of cluster " + clusterId, Manifest.Totals.of(DatabaseCopy.Content.of(state, position)), dryRunReplay.entries());
+                return new Result(
+                        "the data of cluster " + clusterId,
+                        Manifest.Totals.of(DatabaseCopy.Content.of(state, position)),
+                        dryRunReplay.entries());
             });
         }
     }

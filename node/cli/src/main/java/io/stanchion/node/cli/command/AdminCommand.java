@@ -1,8 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.proto.admin.StreamsRequest;
-import io.stanchion.proto.admin.StreamConsumersRequest;
-import io.stanchion.node.cli.output.StreamTables;
 import io.stanchion.node.cli.command.option.Confirmation;
 import io.stanchion.node.cli.command.option.ConnectionOptions;
 import io.stanchion.node.cli.command.option.DurationConverter;
@@ -10,6 +7,7 @@ import io.stanchion.node.cli.command.option.LimitOptions;
 import io.stanchion.node.cli.command.option.UsageErrors;
 import io.stanchion.node.cli.connection.AdminConnection;
 import io.stanchion.node.cli.output.ListTables;
+import io.stanchion.node.cli.output.StreamTables;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.CreateChannelRequest;
 import io.stanchion.proto.admin.DeleteChannelRequest;
@@ -22,6 +20,8 @@ import io.stanchion.proto.admin.MoveDurableRequest;
 import io.stanchion.proto.admin.OpenRequest;
 import io.stanchion.proto.admin.PeekRequest;
 import io.stanchion.proto.admin.PurgeRequest;
+import io.stanchion.proto.admin.StreamConsumersRequest;
+import io.stanchion.proto.admin.StreamsRequest;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
         modelTransformer = ConnectionOptions.Inherited.class)
 public final class AdminCommand {
     private static final String CHANNEL = "CHANNEL";
-private static final String STREAM_NAME = "NAME or ACCOUNT/NAME; all if it is left out.";
+    private static final String STREAM_NAME = "NAME or ACCOUNT/NAME; all if it is left out.";
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -113,36 +113,52 @@ private static final String STREAM_NAME = "NAME or ACCOUNT/NAME; all if it is le
     }
 
     @Command(description = "Lists the streams of JetStream, buckets included.", mixinStandardHelpOptions = true)
-int streams(
-        @Mixin OutputOptions outputOptions,
-        @Parameters(paramLabel = "STREAM", arity = "0..1", defaultValue = "", description = STREAM_NAME) String stream) {
-    return adminClient().show(
-            AdminRequest.newBuilder().setStreams(StreamsRequest.newBuilder().setStream(stream)),
-            outputOptions, "streams", StreamTables::printStreams);
-}
+    int streams(
+            @Mixin OutputOptions outputOptions,
+            @Parameters(paramLabel = "STREAM", arity = "0..1", defaultValue = "", description = STREAM_NAME)
+                    String stream) {
+        return adminClient()
+                .show(
+                        AdminRequest.newBuilder()
+                                .setStreams(StreamsRequest.newBuilder().setStream(stream)),
+                        outputOptions,
+                        "streams",
+                        StreamTables::printStreams);
+    }
 
-@Command(
-        description = {"Lists the consumers of JetStream.", "Shows how far they are behind, what they have not acknowledged, and whether clients use them."},
-        mixinStandardHelpOptions = true)
-int consumers(
-        @Mixin OutputOptions outputOptions,
-        @Parameters(paramLabel = "STREAM", arity = "0..1", defaultValue = "", description = STREAM_NAME) String stream) {
-    return adminClient().show(
-            AdminRequest.newBuilder().setStreamConsumers(StreamConsumersRequest.newBuilder().setStream(stream)),
-            outputOptions, "stream_consumers", StreamTables::printConsumers);
-}
+    @Command(
+            description = {
+                "Lists the consumers of JetStream.",
+                "Shows how far they are behind, what they have not acknowledged, and whether clients use them."
+            },
+            mixinStandardHelpOptions = true)
+    int consumers(
+            @Mixin OutputOptions outputOptions,
+            @Parameters(paramLabel = "STREAM", arity = "0..1", defaultValue = "", description = STREAM_NAME)
+                    String stream) {
+        return adminClient()
+                .show(
+                        AdminRequest.newBuilder()
+                                .setStreamConsumers(
+                                        StreamConsumersRequest.newBuilder().setStream(stream)),
+                        outputOptions,
+                        "stream_consumers",
+                        StreamTables::printConsumers);
+    }
 
-private static ListRequest list(String channel) {
+    private static ListRequest list(String channel) {
         return ListRequest.newBuilder().setChannel(channel).build();
     }
 
     @Command(description = "Says why a consumer gets no messages.", mixinStandardHelpOptions = true)
-    int explain(@Parameters(paramLabel = CHANNEL, description = "A channel or a stream.") String channel,
+    int explain(
+            @Parameters(paramLabel = CHANNEL, description = "A channel or a stream.") String channel,
             @Parameters(
                             paramLabel = "DURABLE",
                             arity = "0..1",
                             defaultValue = "",
-                            description = "A durable name, a queue group, a client ID or a consumer of JetStream; all if it is left out.")
+                            description =
+                                    "A durable name, a queue group, a client ID or a consumer of JetStream; all if it is left out.")
                     String consumer) {
         return adminClient()
                 .printAnswer(AdminRequest.newBuilder()

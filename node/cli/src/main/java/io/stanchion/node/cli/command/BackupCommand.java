@@ -1,6 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.cli.backup.BackupDirectory;
@@ -21,6 +20,7 @@ import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -141,15 +141,17 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     static String content(Manifest.Totals totals) {
-String ofChannels = content(totals.messages(), totals.channels());
-return totals.streams() == 0 ? ofChannels : ofChannels + " and " + content(new StreamTotals(totals.streams(), totals.streamMessages()));
-}
+        String ofChannels = content(totals.messages(), totals.channels());
+        return totals.streams() == 0
+                ? ofChannels
+                : ofChannels + " and " + content(new StreamTotals(totals.streams(), totals.streamMessages()));
+    }
 
-static String content(StreamTotals totals) {
-return HumanFormat.count(totals.messages(), "message") + " in " + HumanFormat.count(totals.streams(), "stream");
-}
+    static String content(StreamTotals totals) {
+        return HumanFormat.count(totals.messages(), "message") + " in " + HumanFormat.count(totals.streams(), "stream");
+    }
 
-static String content(long messages, long channels) {
+    static String content(long messages, long channels) {
         return HumanFormat.count(messages, "message") + " in " + HumanFormat.count(channels, "channel");
     }
 
@@ -190,7 +192,8 @@ static String content(long messages, long channels) {
                         "NODE",
                         "VERSION",
                         ":LOG ENTRY",
-                        ":CHANNELS", ":STREAMS",
+                        ":CHANNELS",
+                        ":STREAMS",
                         ":MESSAGES",
                         ":SIZE",
                         "ENCRYPTED");
@@ -203,7 +206,7 @@ static String content(long messages, long channels) {
                             backup.position().index(),
                             known(backup.totals().channels()),
                             known(backup.totals().streams()),
-known(backup.totals().messages() + backup.totals().streamMessages()),
+                            known(backup.totals().messages() + backup.totals().streamMessages()),
                             ListTables.size(backup.bytes()),
                             backup.source().isEncrypted() ? "yes" : "no");
                 }
@@ -267,8 +270,7 @@ known(backup.totals().messages() + backup.totals().streamMessages()),
                 : Encryption.off();
         progress.begin("reading all messages of the latest backup", 0);
         DatabaseCopy.Content content = backupVerifier.open(latest, encryption);
-        out().println("the backup of " + latest.time() + " can be opened: "
-                + content(Manifest.Totals.of(content)));
+        out().println("the backup of " + latest.time() + " can be opened: " + content(Manifest.Totals.of(content)));
     }
 
     static Encryption encryption(String file, String clusterId) throws IOException {

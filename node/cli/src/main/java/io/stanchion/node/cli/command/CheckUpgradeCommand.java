@@ -53,8 +53,7 @@ public final class CheckUpgradeCommand implements Callable<Integer> {
             progress.begin("reading " + directory, 0);
             UpgradeCheck.Result read = new UpgradeCheck(this::encryption).read(directory);
             out.println(version + " can read " + read.what() + ": "
-                    + BackupCommand.content(
-                            read.totals())
+                    + BackupCommand.content(read.totals())
                     + (read.logEntries() == 0
                             ? ""
                             : ", and " + count(read.logEntries(), "entry", "entries") + " of the Raft log"));

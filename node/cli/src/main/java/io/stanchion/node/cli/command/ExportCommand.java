@@ -1,6 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.node.cli.backup.BackupDirectory;
 import io.stanchion.node.cli.backup.BackupReader;
@@ -24,6 +23,7 @@ import io.stanchion.proto.QualifiedName;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -189,8 +189,8 @@ public final class ExportCommand implements Callable<Integer> {
         List<ExportedChannel> channels =
                 BackupReader.read(directory, backup, storeEncryption(backup), (state, messages) -> {
                     checkAccount(state);
-warnOfStreams(StreamTotals.of(state.streams()));
-long bytes = SqlExport.channelsOf(state, account).stream()
+                    warnOfStreams(StreamTotals.of(state.streams()));
+                    long bytes = SqlExport.channelsOf(state, account).stream()
                             .mapToLong(Channel::bytes)
                             .sum();
                     try {
@@ -236,13 +236,16 @@ long bytes = SqlExport.channelsOf(state, account).stream()
     }
 
     private void warnOfStreams(StreamTotals streams) {
-if (streams.streams() > 0) {
-commandLine().getErr().println("left out, because nats-streaming-server has no JetStream: " + BackupCommand.content(streams)
- + ", with their consumers; \"stanchion backup\" copies everything");
-}
-}
+        if (streams.streams() > 0) {
+            commandLine()
+                    .getErr()
+                    .println("left out, because nats-streaming-server has no JetStream: "
+                            + BackupCommand.content(streams)
+                            + ", with their consumers; \"stanchion backup\" copies everything");
+        }
+    }
 
-private void print(List<ExportedChannel> channels, Manifest backup) {
+    private void print(List<ExportedChannel> channels, Manifest backup) {
         Table table = new Table("CHANNEL", ":MESSAGES", ":SEQUENCES", ":DURABLES");
         for (ExportedChannel channel : channels) {
             String sequences = channel.messages() == 0 ? "-" : channel.first() + ".." + channel.last();

@@ -85,8 +85,7 @@ public final class RestoreCommand implements Callable<Integer> {
             DatabaseCopy.Content content = new BackupRestorer(config).restore(dir, backup, progress);
             out().println("restored the backup of " + backup.time() + " into "
                     + config.streaming().directory() + ": "
-                    + BackupCommand.content(
-                            Manifest.Totals.of(content)));
+                    + BackupCommand.content(Manifest.Totals.of(content)));
             printNextSteps(config);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {

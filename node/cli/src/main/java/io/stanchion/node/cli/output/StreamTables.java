@@ -28,7 +28,16 @@ public final class StreamTables {
     }
 
     private static void printTable(List<StreamSummary> streams, PrintWriter out) {
-        Table table = new Table("STREAM", ":MESSAGES", ":SIZE", ":FIRST", ":LAST", ":LAST MESSAGE", ":CONSUMERS", "RETENTION", "SUBJECTS");
+        Table table = new Table(
+                "STREAM",
+                ":MESSAGES",
+                ":SIZE",
+                ":FIRST",
+                ":LAST",
+                ":LAST MESSAGE",
+                ":CONSUMERS",
+                "RETENTION",
+                "SUBJECTS");
         for (StreamSummary stream : streams) {
             table.add(
                     StoredStream.qualifiedName(stream.getAccount(), stream.getName()),
@@ -49,14 +58,25 @@ public final class StreamTables {
             out.println("no consumers of JetStream; \"stanchion durables\" lists those of channels");
             return;
         }
-        Table table = new Table("STREAM", "CONSUMER", ":LAG", ":OLDEST", ":UNACKED", ":NO ACK FOR", ":REDELIVERED", ":EXHAUSTED", "CLIENTS", "FILTER");
+        Table table = new Table(
+                "STREAM",
+                "CONSUMER",
+                ":LAG",
+                ":OLDEST",
+                ":UNACKED",
+                ":NO ACK FOR",
+                ":REDELIVERED",
+                ":EXHAUSTED",
+                "CLIENTS",
+                "FILTER");
         for (StreamConsumerSummary consumer : reply.getStreamConsumersList()) {
             table.add(
                     StoredStream.qualifiedName(consumer.getAccount(), consumer.getStream()),
                     consumer.getName(),
                     consumer.getLag(),
                     consumer.getLagMillis() == 0 ? NONE : HumanFormat.duration(consumer.getLagMillis()),
-                    consumer.getUnacknowledged() + (consumer.getMaxAckPending() == 0 ? "" : "/" + consumer.getMaxAckPending()),
+                    consumer.getUnacknowledged()
+                            + (consumer.getMaxAckPending() == 0 ? "" : "/" + consumer.getMaxAckPending()),
                     consumer.getUnacknowledged() == 0 ? NONE : HumanFormat.duration(consumer.getUnacknowledgedMillis()),
                     consumer.getRedelivered(),
                     consumer.getExhausted(),

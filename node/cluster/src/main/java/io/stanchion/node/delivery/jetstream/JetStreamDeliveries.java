@@ -223,7 +223,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
         ports.traffic().onDelivered(message.size());
-outboxOf(member).add(destination, message);
+        outboxOf(member).add(destination, message);
     }
 
     @Override

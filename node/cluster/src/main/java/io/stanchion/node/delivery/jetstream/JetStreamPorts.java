@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery.jetstream;
 
-import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.raftsm.store.stream.StreamReader;
 import java.util.function.BiConsumer;
@@ -15,4 +15,7 @@ import java.util.function.Function;
  * @param advisories receives the name of the account and an event, on the leader's thread
  */
 public record JetStreamPorts(
-        Function<String, Router> routers, StreamReader streams, BiConsumer<String, Advisory> advisories, StreamTraffic traffic) {}
+        Function<String, Router> routers,
+        StreamReader streams,
+        BiConsumer<String, Advisory> advisories,
+        StreamTraffic traffic) {}

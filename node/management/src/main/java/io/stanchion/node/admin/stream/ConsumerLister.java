@@ -63,7 +63,12 @@ final class ConsumerLister {
                 .setStream(page.stream.name())
                 .setConsumers(ListQuery.newBuilder().setOffset(page.offset).setLimit(PAGE_CONSUMERS_MAX));
         CompletableFuture<LeaderReply> reply = new CompletableFuture<>();
-        leader.call(LeaderRequest.newBuilder().setAccount(page.stream.account()).setRead(query).build(), reply::complete);
+        leader.call(
+                LeaderRequest.newBuilder()
+                        .setAccount(page.stream.account())
+                        .setRead(query)
+                        .build(),
+                reply::complete);
         return new Requested(page, reply);
     }
 

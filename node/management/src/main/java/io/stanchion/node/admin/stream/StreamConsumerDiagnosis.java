@@ -1,13 +1,14 @@
 package io.stanchion.node.admin.stream;
 
-import io.stanchion.proto.jetstream.ConsumerConfig.ReplayPolicy;
 import static io.stanchion.node.admin.HumanFormat.count;
 import static io.stanchion.node.admin.HumanFormat.duration;
+
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.jetstream.ConsumerActivity;
+import io.stanchion.proto.jetstream.ConsumerConfig.ReplayPolicy;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -39,13 +40,15 @@ public final class StreamConsumerDiagnosis {
         this.consumer = consumer;
         this.info = consumer.info();
         this.summary = summary;
-        this.title = "Consumer " + consumer.name() + " of stream " + consumer.stream().qualifiedName();
+        this.title = "Consumer " + consumer.name() + " of stream "
+                + consumer.stream().qualifiedName();
     }
 
     /** The explanation for a stream without consumers. */
     public static String ofUnread(StoredStream stream) {
         boolean keepsNothing = stream.config().getRetention() == StreamConfig.Retention.INTEREST;
-        return "Stream %s stores %s, and has no consumer.".formatted(stream.qualifiedName(), count(stream.state().getMessages(), "message"))
+        return "Stream %s stores %s, and has no consumer."
+                        .formatted(stream.qualifiedName(), count(stream.state().getMessages(), "message"))
                 + (keepsNothing ? " Its retention is interest, so it keeps no message until a consumer exists." : "")
                 + " Check that the client logs in to account " + stream.account()
                 + ". A consumer that is not durable is deleted when no client uses it.";
@@ -54,7 +57,8 @@ public final class StreamConsumerDiagnosis {
     static Progress progressOf(StreamConsumer consumer, long nowNanos) {
         ConsumerInfo info = consumer.info();
         ConsumerActivity activity = info.getActivity();
-        long activeNanos = Math.max(info.getDelivered().getLastActiveNanos(), info.getAckFloor().getLastActiveNanos());
+        long activeNanos = Math.max(
+                info.getDelivered().getLastActiveNanos(), info.getAckFloor().getLastActiveNanos());
         boolean isIdle = nowNanos - activeNanos >= IDLE_NANOS;
         if (consumer.isPush() ? !info.getPushBound() : info.getNumWaiting() == 0 && isIdle) {
             return Progress.OFFLINE;
@@ -86,7 +90,9 @@ public final class StreamConsumerDiagnosis {
     }
 
     private void explainLag() {
-        String age = summary.getLagMillis() == 0 ? "" : "; the oldest of them is " + duration(summary.getLagMillis()) + " old";
+        String age = summary.getLagMillis() == 0
+                ? ""
+                : "; the oldest of them is " + duration(summary.getLagMillis()) + " old";
         say("%s is %s behind%s.".formatted(title, count(consumer.lag(), "message"), age));
     }
 
@@ -94,7 +100,10 @@ public final class StreamConsumerDiagnosis {
         long last = consumer.stream().state().getLastSeq();
         if (!canMatch()) {
             say("%s can never get a message: its filter %s matches none of the stream's subjects, %s."
-                    .formatted(title, subjects(consumer.filters()), subjects(consumer.stream().config().getSubjectsList())));
+                    .formatted(
+                            title,
+                            subjects(consumer.filters()),
+                            subjects(consumer.stream().config().getSubjectsList())));
         } else if (last == 0) {
             say(title + " waits for messages. Nothing was ever published to the stream.");
         } else if (info.getDelivered().getConsumerSeq() > 0) {
@@ -105,7 +114,8 @@ public final class StreamConsumerDiagnosis {
         } else if (consumer.stream().state().getMessages() == 0) {
             say(title + " waits for new messages. The stream stores none at present.");
         } else if (!consumer.filters().isEmpty() && matchesNothing.getAsBoolean()) {
-            say("%s gets nothing, because no stored message matches its filter %s.".formatted(title, subjects(consumer.filters())));
+            say("%s gets nothing, because no stored message matches its filter %s."
+                    .formatted(title, subjects(consumer.filters())));
             say("\"nats stream subjects %s\" shows the subjects that are stored.".formatted(streamArgument()));
         } else {
             say(title + " waits for new messages. Its deliver policy has skipped those that are stored.");
@@ -115,12 +125,16 @@ public final class StreamConsumerDiagnosis {
     /** A stream that transforms or copies messages stores other subjects than it listens on. */
     private boolean canMatch() {
         StreamConfig stream = consumer.stream().config();
-        if (consumer.filters().isEmpty() || stream.hasSubjectTransform() || stream.hasMirror() || stream.getSourcesCount() > 0) {
+        if (consumer.filters().isEmpty()
+                || stream.hasSubjectTransform()
+                || stream.hasMirror()
+                || stream.getSourcesCount() > 0) {
             return true;
         }
         return info.getDelivered().getConsumerSeq() > 0
                 || consumer.filters().stream()
-                        .anyMatch(filter -> stream.getSubjectsList().stream().anyMatch(subject -> SubjectFilter.overlap(filter, subject)));
+                        .anyMatch(filter -> stream.getSubjectsList().stream()
+                                .anyMatch(subject -> SubjectFilter.overlap(filter, subject)));
     }
 
     private static String subjects(List<String> subjects) {
@@ -132,8 +146,9 @@ public final class StreamConsumerDiagnosis {
         if (summary.getProgress() == Progress.OFFLINE) {
             explainOffline();
         } else if (info.getActivity().getAwaitsFlowControl()) {
-            say("Deliveries wait until the client answers a flow control request. It does so when it has processed the earlier"
-                    + " messages, and needs the permission to publish to $JS.FC.>.");
+            say(
+                    "Deliveries wait until the client answers a flow control request. It does so when it has processed the earlier"
+                            + " messages, and needs the permission to publish to $JS.FC.>.");
         } else if (info.getNumPending() > 0 && !isWindowFull()) {
             explainPace();
         }
@@ -142,22 +157,26 @@ public final class StreamConsumerDiagnosis {
     private void explainOffline() {
         String group = consumer.config().getDeliverGroup();
         if (!consumer.isPush()) {
-            say("No client pulls from it. It delivers only when a client requests messages, with fetch, next or consume.");
+            say(
+                    "No client pulls from it. It delivers only when a client requests messages, with fetch, next or consume.");
         } else if (group.isEmpty()) {
             say("It is not bound: no client subscribes to its deliver subject, so it delivers nothing.");
         } else {
-            say("It is not bound: no client subscribes to its deliver subject in queue group %s, so it delivers nothing."
-                    .formatted(group));
+            say(
+                    "It is not bound: no client subscribes to its deliver subject in queue group %s, so it delivers nothing."
+                            .formatted(group));
         }
     }
 
     private void explainPace() {
         if (consumer.config().getRateLimitBps() > 0) {
-            say("Its rate limit is %d bits per second.".formatted(consumer.config().getRateLimitBps()));
+            say("Its rate limit is %d bits per second."
+                    .formatted(consumer.config().getRateLimitBps()));
         } else if (consumer.config().getReplayPolicy() == ReplayPolicy.REPLAY_ORIGINAL) {
             say("Its replay policy is original, so it delivers at the pace at which the messages were published.");
         } else if (!consumer.isPush() && info.getNumWaiting() == 0) {
-            say("No pull waits at present, so the clients set the pace. If the lag grows, pull larger batches, or start more clients.");
+            say(
+                    "No pull waits at present, so the clients set the pace. If the lag grows, pull larger batches, or start more clients.");
         } else {
             say("It is delivering now. Ask again to see whether the number falls.");
         }
@@ -172,7 +191,9 @@ public final class StreamConsumerDiagnosis {
             return;
         }
         say("%s delivered and not acknowledged, and the next ack has been outstanding for %s."
-                .formatted(count(info.getNumAckPending(), "message is", "messages are"), duration(summary.getUnacknowledgedMillis())));
+                .formatted(
+                        count(info.getNumAckPending(), "message is", "messages are"),
+                        duration(summary.getUnacknowledgedMillis())));
         if (isWindowFull()) {
             say("That is its max_ack_pending, so it delivers nothing new until a message is acknowledged.");
         }
@@ -182,8 +203,10 @@ public final class StreamConsumerDiagnosis {
                     .formatted(activity.getWorstSequence(), activity.getWorstRedeliveries()));
             suggestGet(activity.getWorstSequence());
         } else if (summary.getProgress() == Progress.STUCK) {
-            say("Check that the client acknowledges each message within the ack wait of %s, and may publish to $JS.ACK.>."
-                    .formatted(duration(TimeUnit.NANOSECONDS.toMillis(consumer.config().getAckWaitNanos()))));
+            say(
+                    "Check that the client acknowledges each message within the ack wait of %s, and may publish to $JS.ACK.>."
+                            .formatted(duration(TimeUnit.NANOSECONDS.toMillis(
+                                    consumer.config().getAckWaitNanos()))));
         }
     }
 
@@ -191,7 +214,9 @@ public final class StreamConsumerDiagnosis {
         ConsumerActivity activity = info.getActivity();
         if (activity.getExhausted() > 0) {
             say("%s reached max_deliver, which is %d, and will not be delivered again; the last is number %d."
-                    .formatted(count(activity.getExhausted(), "message has", "messages have"), consumer.config().getMaxDeliver(),
+                    .formatted(
+                            count(activity.getExhausted(), "message has", "messages have"),
+                            consumer.config().getMaxDeliver(),
                             activity.getLastExhausted()));
             suggestGet(activity.getLastExhausted());
         }

@@ -99,9 +99,7 @@ public final class StreamInventory {
     /** As {@link #summaries}, with an explanation of each consumer. */
     public List<StreamConsumerSummary> explained(List<StreamConsumer> consumers) {
         BooleanSupplier mayRead = newReadLimit();
-        return consumers.stream()
-                .map(consumer -> explained(consumer, mayRead))
-                .toList();
+        return consumers.stream().map(consumer -> explained(consumer, mayRead)).toList();
     }
 
     private static BooleanSupplier newReadLimit() {

@@ -50,14 +50,16 @@ final class ChannelMetrics {
      * @param subscriptions likewise
      * @return how many items of each kind could have metrics of their own
      */
-    Map<String, Integer> collect(List<ChannelStatus> channels, List<SubscriptionStatus> subscriptions, MetricFamilies families) {
+    Map<String, Integer> collect(
+            List<ChannelStatus> channels, List<SubscriptionStatus> subscriptions, MetricFamilies families) {
         boolean isLeader = node.role().equals("Leader");
         List<ChannelStatus> listed = isLeader ? channels.stream().limit(max).toList() : List.of();
         collectChannels(listed, families);
         Listing<ConsumerInfo> consumers = isLeader && max > 0 ? consumers(channels, subscriptions) : NO_CONSUMERS;
         collectConsumers(consumers.items(), families);
-        return Map.of("channels", channels.size(), "consumers", consumers.total(), "subscriptions", subscriptions.size());
-}
+        return Map.of(
+                "channels", channels.size(), "consumers", consumers.total(), "subscriptions", subscriptions.size());
+    }
 
     /** None if this node has just lost its leadership, or is overloaded. */
     private Listing<ConsumerInfo> consumers(List<ChannelStatus> channels, List<SubscriptionStatus> subscriptions) {

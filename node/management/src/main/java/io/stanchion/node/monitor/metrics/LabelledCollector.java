@@ -1,7 +1,5 @@
 package io.stanchion.node.monitor.metrics;
 
-import java.util.Map;
-import java.util.TreeMap;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -16,6 +14,8 @@ import io.stanchion.raftsm.model.view.SubscriptionStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Collects the metrics that have labels. {@code metrics_max} bounds the number of their series. */
 final class LabelledCollector implements MultiCollector {
@@ -61,28 +61,29 @@ final class LabelledCollector implements MultiCollector {
                 isOn ? node.replica().channels(0, Integer.MAX_VALUE).items() : List.of();
         List<SubscriptionStatus> subscriptions = isOn ? node.replica().subscriptions() : List.of();
         Map<String, Integer> totals = new TreeMap<>(ofChannels.collect(channels, subscriptions, families));
-if (node.outdatedReason().isEmpty()) {
-    node.jetStream().ifPresent(streams -> totals.putAll(
-            new StreamMetrics(streams, nodeInfo.metricsMax(), families).collect(node.role().equals("Leader"))));
-}
-leftOut(totals, families);
+        if (node.outdatedReason().isEmpty()) {
+            node.jetStream()
+                    .ifPresent(streams -> totals.putAll(new StreamMetrics(streams, nodeInfo.metricsMax(), families)
+                            .collect(node.role().equals("Leader"))));
+        }
+        leftOut(totals, families);
         asExporter.collect(first(channels), first(subscriptions), families);
         return families.build();
     }
 
     /** Nothing counts as left out if the operator wants no such metrics at all. */
-private void leftOut(Map<String, Integer> totals, MetricFamilies families) {
-    int max = nodeInfo.metricsMax();
-    families.gauge(
-            "stanchion_metrics_left_out",
-            "Channels, streams, consumers and subscriptions without own metrics, because metrics_max is too small",
-            totals.entrySet().stream()
-                    .map(total -> new Labelled<>(MetricFamilies.labels("of", total.getKey()), total.getValue()))
-                    .toList(),
-            total -> max == 0 ? 0 : Math.max(0, total - max));
-}
+    private void leftOut(Map<String, Integer> totals, MetricFamilies families) {
+        int max = nodeInfo.metricsMax();
+        families.gauge(
+                "stanchion_metrics_left_out",
+                "Channels, streams, consumers and subscriptions without own metrics, because metrics_max is too small",
+                totals.entrySet().stream()
+                        .map(total -> new Labelled<>(MetricFamilies.labels("of", total.getKey()), total.getValue()))
+                        .toList(),
+                total -> max == 0 ? 0 : Math.max(0, total - max));
+    }
 
-private void largeMessages(MetricFamilies families) {
+    private void largeMessages(MetricFamilies families) {
         List<Labelled<Usage>> sources = new ArrayList<>();
         node.largeMessages()
                 .forEach(

@@ -78,10 +78,10 @@ final class MetricFamilies {
     }
 
     void add(MetricSnapshot family) {
-families.add(family);
-}
+        families.add(family);
+    }
 
-MetricSnapshots build() {
+    MetricSnapshots build() {
         return new MetricSnapshots(families);
     }
 }

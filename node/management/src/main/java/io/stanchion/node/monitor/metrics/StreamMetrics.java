@@ -1,12 +1,12 @@
 package io.stanchion.node.monitor.metrics;
 
+import io.prometheus.metrics.model.snapshots.Labels;
 import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.node.admin.stream.JetStreamView;
 import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.stream.StoredStream;
 import io.stanchion.node.admin.stream.StreamConsumer;
 import io.stanchion.node.admin.stream.StreamInventory;
-import io.prometheus.metrics.model.snapshots.Labels;
 import io.stanchion.node.monitor.metrics.MetricFamilies.Labelled;
 import io.stanchion.proto.admin.Progress;
 import io.stanchion.proto.admin.StreamConsumerSummary;
@@ -14,14 +14,14 @@ import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.StreamConfig;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.ToDoubleFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The metrics of JetStream for one scrape. As with channels, only the leader has those of single streams and consumers. Only durable
@@ -52,8 +52,8 @@ final class StreamMetrics {
         List<StoredStream> streams = inventory.streams();
         collectTotals(streams);
         collectRequests();
-collectTraffic();
-boolean hasDetails = isLeader && max > 0;
+        collectTraffic();
+        boolean hasDetails = isLeader && max > 0;
         List<StreamConsumer> durables = hasDetails ? durablesOf(streams) : List.of();
         if (hasDetails) {
             collectAccounts();
@@ -66,7 +66,9 @@ boolean hasDetails = isLeader && max > 0;
     /** None if this node has just lost its leadership, or is overloaded. */
     private List<StreamConsumer> durablesOf(List<StoredStream> streams) {
         try {
-            return inventory.consumers(streams).stream().filter(StreamConsumer::isDurable).toList();
+            return inventory.consumers(streams).stream()
+                    .filter(StreamConsumer::isDurable)
+                    .toList();
         } catch (TimeoutException e) {
             log.debug("no metrics of the consumers of streams this time", e);
         } catch (InterruptedException e) {
@@ -77,20 +79,37 @@ boolean hasDetails = isLeader && max > 0;
 
     private void collectTotals(List<StoredStream> streams) {
         total("streams", "Streams, buckets included", streams, stream -> 1);
-        total("consumers", "Consumers of these streams", streams, stream -> stream.state().getConsumerCount());
-        total("stored_messages", "Messages in these streams", streams, stream -> stream.state().getMessages());
+        total(
+                "consumers",
+                "Consumers of these streams",
+                streams,
+                stream -> stream.state().getConsumerCount());
+        total(
+                "stored_messages",
+                "Messages in these streams",
+                streams,
+                stream -> stream.state().getMessages());
         JetStreamSettings settings = inventory.view().limits().settings();
         collectUsage(
                 "stanchion_jetstream_stored",
                 "all streams",
                 List.of(
-                        usage(Labels.EMPTY, "file", bytes(streams, StreamConfig.Storage.FILE), settings.getMaxStorageBytes()),
-                        usage(Labels.EMPTY, "memory", bytes(streams, StreamConfig.Storage.MEMORY), settings.getMaxMemoryBytes())));
+                        usage(
+                                Labels.EMPTY,
+                                "file",
+                                bytes(streams, StreamConfig.Storage.FILE),
+                                settings.getMaxStorageBytes()),
+                        usage(
+                                Labels.EMPTY,
+                                "memory",
+                                bytes(streams, StreamConfig.Storage.MEMORY),
+                                settings.getMaxMemoryBytes())));
     }
 
     private void total(String name, String help, List<StoredStream> streams, ToDoubleFunction<StoredStream> value) {
         double sum = streams.stream().mapToDouble(value).sum();
-        families.gauge("stanchion_jetstream_" + name, help, List.of(new Labelled<>(Labels.EMPTY, sum)), Double::doubleValue);
+        families.gauge(
+                "stanchion_jetstream_" + name, help, List.of(new Labelled<>(Labels.EMPTY, sum)), Double::doubleValue);
     }
 
     private static long bytes(List<StoredStream> streams, StreamConfig.Storage storage) {
@@ -103,21 +122,43 @@ boolean hasDetails = isLeader && max > 0;
     private void collectRequests() {
         ApiRequests sum = inventory.view().accounts().values().stream().reduce(ApiRequests.NONE, ApiRequests::plus);
         List<Labelled<ApiRequests>> requests = List.of(new Labelled<>(Labels.EMPTY, sum));
-        families.counter("stanchion_jetstream_api_requests", "Requests to the API that this node has answered", requests, ApiRequests::total);
-        families.counter("stanchion_jetstream_api_errors", "Of these, the requests that were refused", requests, ApiRequests::errors);
+        families.counter(
+                "stanchion_jetstream_api_requests",
+                "Requests to the API that this node has answered",
+                requests,
+                ApiRequests::total);
+        families.counter(
+                "stanchion_jetstream_api_errors",
+                "Of these, the requests that were refused",
+                requests,
+                ApiRequests::errors);
     }
 
     private void collectTraffic() {
-List<Labelled<StreamTraffic>> traffic = List.of(new Labelled<>(Labels.EMPTY, inventory.view().traffic()));
-families.counter("stanchion_jetstream_published_messages", "Messages published through this node", traffic, StreamTraffic::messagesIn);
-families.counter("stanchion_jetstream_published_bytes", "Bytes of these messages", traffic, StreamTraffic::bytesIn);
-families.counter("stanchion_jetstream_delivered_messages", "Messages delivered by this node while it led", traffic, StreamTraffic::messagesOut);
-families.counter("stanchion_jetstream_delivered_bytes", "Bytes of these messages", traffic, StreamTraffic::bytesOut);
-families.add(new LatencyCollector(
-"stanchion_jetstream_publish_seconds", "From the arrival of a publish at this node until it is stored", inventory.view().traffic().publishLatency()).collect());
-}
+        List<Labelled<StreamTraffic>> traffic =
+                List.of(new Labelled<>(Labels.EMPTY, inventory.view().traffic()));
+        families.counter(
+                "stanchion_jetstream_published_messages",
+                "Messages published through this node",
+                traffic,
+                StreamTraffic::messagesIn);
+        families.counter(
+                "stanchion_jetstream_published_bytes", "Bytes of these messages", traffic, StreamTraffic::bytesIn);
+        families.counter(
+                "stanchion_jetstream_delivered_messages",
+                "Messages delivered by this node while it led",
+                traffic,
+                StreamTraffic::messagesOut);
+        families.counter(
+                "stanchion_jetstream_delivered_bytes", "Bytes of these messages", traffic, StreamTraffic::bytesOut);
+        families.add(new LatencyCollector(
+                        "stanchion_jetstream_publish_seconds",
+                        "From the arrival of a publish at this node until it is stored",
+                        inventory.view().traffic().publishLatency())
+                .collect());
+    }
 
-private void collectAccounts() {
+    private void collectAccounts() {
         JetStreamView view = inventory.view();
         List<Labelled<Usage>> items = new ArrayList<>();
         for (String account : view.accounts().keySet().stream().limit(max).toList()) {
@@ -135,17 +176,35 @@ private void collectAccounts() {
     }
 
     private void collectUsage(String name, String what, List<Labelled<Usage>> items) {
-        families.gauge(name + "_bytes", "Bytes in " + what + ", by the storage in their configuration", items, Usage::bytes);
-        families.gauge(name + "_max_bytes", "The limit for " + what + "; 0 if there is none", items, usage -> Math.max(0, usage.maxBytes));
+        families.gauge(
+                name + "_bytes", "Bytes in " + what + ", by the storage in their configuration", items, Usage::bytes);
+        families.gauge(
+                name + "_max_bytes",
+                "The limit for " + what + "; 0 if there is none",
+                items,
+                usage -> Math.max(0, usage.maxBytes));
     }
 
     private void collectStreams(List<StoredStream> streams) {
         List<Labelled<StoredStream>> items = streams.stream()
-                .map(stream -> new Labelled<>(MetricFamilies.labels("account", stream.account(), "stream", stream.name()), stream))
+                .map(stream -> new Labelled<>(
+                        MetricFamilies.labels("account", stream.account(), "stream", stream.name()), stream))
                 .toList();
-        families.gauge("stanchion_stream_messages", "Stored messages", items, stream -> stream.state().getMessages());
-        families.gauge("stanchion_stream_bytes", "Bytes of these messages", items, stream -> stream.state().getBytes());
-        families.gauge("stanchion_stream_subjects", "Subjects that have messages; keys in a bucket", items, stream -> stream.state().getNumSubjects());
+        families.gauge(
+                "stanchion_stream_messages",
+                "Stored messages",
+                items,
+                stream -> stream.state().getMessages());
+        families.gauge(
+                "stanchion_stream_bytes",
+                "Bytes of these messages",
+                items,
+                stream -> stream.state().getBytes());
+        families.gauge(
+                "stanchion_stream_subjects",
+                "Subjects that have messages; keys in a bucket",
+                items,
+                stream -> stream.state().getNumSubjects());
         families.gauge(
                 "stanchion_stream_last_sequence",
                 "Sequence of the last message; its rate is the rate of publishing",
@@ -156,11 +215,17 @@ private void collectAccounts() {
                 "When the last message was stored, Unix time; 0 if there was none",
                 items,
                 stream -> stream.state().getLastTimeNanos() / NANOS);
-        families.gauge("stanchion_stream_consumers", "Consumers, durable or not", items, stream -> stream.state().getConsumerCount());
+        families.gauge(
+                "stanchion_stream_consumers",
+                "Consumers, durable or not",
+                items,
+                stream -> stream.state().getConsumerCount());
         families.gauge(
                 "stanchion_stream_fill_ratio",
                 "How much of max_msgs or max_bytes is used; only for streams that refuse new messages at these limits",
-                items.stream().filter(each -> each.item().config().getDiscard() == StreamConfig.Discard.NEW).toList(),
+                items.stream()
+                        .filter(each -> each.item().config().getDiscard() == StreamConfig.Discard.NEW)
+                        .toList(),
                 stream -> Math.max(
                         ratio(stream.state().getMessages(), stream.config().getMaxMsgs()),
                         ratio(stream.state().getBytes(), stream.config().getMaxBytes())));
@@ -173,30 +238,70 @@ private void collectAccounts() {
     private void collectConsumers(List<StreamConsumerSummary> consumers) {
         List<Labelled<StreamConsumerSummary>> items = consumers.stream()
                 .map(consumer -> new Labelled<>(
-                        MetricFamilies.labels("account", consumer.getAccount(), "stream", consumer.getStream(), "consumer", consumer.getName()),
+                        MetricFamilies.labels(
+                                "account",
+                                consumer.getAccount(),
+                                "stream",
+                                consumer.getStream(),
+                                "consumer",
+                                consumer.getName()),
                         consumer))
                 .toList();
-        add("lag_messages", "Matching messages that this consumer has not acknowledged", items, StreamConsumerSummary::getLag);
+        add(
+                "lag_messages",
+                "Matching messages that this consumer has not acknowledged",
+                items,
+                StreamConsumerSummary::getLag);
         add(
                 "lag_seconds",
                 "Age of the oldest of these messages; 0 if there is none, absent if it could not be read in time",
-                items.stream().filter(each -> each.item().getLag() == 0 || each.item().getLagMillis() > 0).toList(),
+                items.stream()
+                        .filter(each -> each.item().getLag() == 0 || each.item().getLagMillis() > 0)
+                        .toList(),
                 consumer -> consumer.getLagMillis() / MILLIS);
-        add("unacknowledged_messages", "Messages that were delivered and not acknowledged", items, StreamConsumerSummary::getUnacknowledged);
+        add(
+                "unacknowledged_messages",
+                "Messages that were delivered and not acknowledged",
+                items,
+                StreamConsumerSummary::getUnacknowledged);
         add(
                 "unacknowledged_seconds",
                 "Time since the consumer has such messages and acknowledges none of them",
                 items,
                 consumer -> consumer.getUnacknowledgedMillis() / MILLIS);
-        add("redelivered_messages", "Of these messages, those that were delivered more than once", items, StreamConsumerSummary::getRedelivered);
-        add("max_ack_pending", "How many unacknowledged messages it allows; 0 is unlimited", items, StreamConsumerSummary::getMaxAckPending);
+        add(
+                "redelivered_messages",
+                "Of these messages, those that were delivered more than once",
+                items,
+                StreamConsumerSummary::getRedelivered);
+        add(
+                "max_ack_pending",
+                "How many unacknowledged messages it allows; 0 is unlimited",
+                items,
+                StreamConsumerSummary::getMaxAckPending);
         add("waiting_pulls", "Pull requests that wait for messages", items, StreamConsumerSummary::getWaitingPulls);
-        add("online", "1 if a client is bound to it, or pulls from it", items, consumer -> consumer.getProgress() == Progress.OFFLINE ? 0 : 1);
-        add("exhausted_messages", "The latest messages that have reached max_deliver", items, StreamConsumerSummary::getExhausted);
-        add("last_sent_sequence", "Everything up to this stream sequence was delivered", items, StreamConsumerSummary::getLastSent);
+        add(
+                "online",
+                "1 if a client is bound to it, or pulls from it",
+                items,
+                consumer -> consumer.getProgress() == Progress.OFFLINE ? 0 : 1);
+        add(
+                "exhausted_messages",
+                "The latest messages that have reached max_deliver",
+                items,
+                StreamConsumerSummary::getExhausted);
+        add(
+                "last_sent_sequence",
+                "Everything up to this stream sequence was delivered",
+                items,
+                StreamConsumerSummary::getLastSent);
     }
 
-    private void add(String name, String help, List<Labelled<StreamConsumerSummary>> items, ToDoubleFunction<StreamConsumerSummary> value) {
+    private void add(
+            String name,
+            String help,
+            List<Labelled<StreamConsumerSummary>> items,
+            ToDoubleFunction<StreamConsumerSummary> value) {
         families.gauge("stanchion_stream_consumer_" + name, help, items, value);
     }
 }

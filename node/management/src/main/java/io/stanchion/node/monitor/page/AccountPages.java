@@ -51,7 +51,11 @@ public final class AccountPages {
                 nodeInfo.start(),
                 account.equals(node.accounts().system()),
                 false,
-                true, node.jetStream().filter(streams -> streams.view().accounts().containsKey(account.name())).isPresent(), node.network().leafNodes(account.name()),
+                true,
+                node.jetStream()
+                        .filter(streams -> streams.view().accounts().containsKey(account.name()))
+                        .isPresent(),
+                node.network().leafNodes(account.name()),
                 clients.size(),
                 clients.stream().mapToLong(ConnectionStatus::subscriptions).sum(),
                 account.imports().stream().map(ImportDetail::of).iterator());

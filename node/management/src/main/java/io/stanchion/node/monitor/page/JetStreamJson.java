@@ -2,6 +2,7 @@ package io.stanchion.node.monitor.page;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -32,7 +33,11 @@ final class JetStreamJson {
     record Summary(Config config, Stats stats, @Nullable Meta meta, Limits limits) implements ServerJson.Section {}
 
     /** A maximum of -1 is unlimited. */
-    record Config(long maxMemory, long maxStorage, boolean syncAlways, @JsonInclude(NON_EMPTY) String domain) {}
+    record Config(
+            long maxMemory,
+            long maxStorage,
+            boolean syncAlways,
+            @JsonInclude(NON_EMPTY) String domain) {}
 
     @JsonInclude(NON_DEFAULT)
     record Limits(long maxRequestBatch, long maxAckPending, long maxDuplicateWindow) {}
@@ -59,5 +64,8 @@ final class JetStreamJson {
             int pending) {}
 
     record AccountDetail(
-            String name, String id, @JsonUnwrapped Stats stats, @JsonInclude(NON_EMPTY) Iterator<JsonNode> streamDetail) {}
+            String name,
+            String id,
+            @JsonUnwrapped Stats stats,
+            @JsonInclude(NON_EMPTY) Iterator<JsonNode> streamDetail) {}
 }

@@ -35,8 +35,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +57,11 @@ public final class JetStreamPages {
         static Options of(Query query) throws BadQueryException {
             boolean consumers = query.flag("consumers");
             return new Options(
-                    query.flag("streams") || consumers, consumers, query.flag("config"), query.flag("raft"), query.flag("stream-leader-only"));
+                    query.flag("streams") || consumers,
+                    consumers,
+                    query.flag("config"),
+                    query.flag("raft"),
+                    query.flag("stream-leader-only"));
         }
     }
 
@@ -97,23 +101,27 @@ public final class JetStreamPages {
                 accounts.size()));
     }
 
-    private static List<String> selected(SortedSet<String> accounts, Query query, Options options) throws BadQueryException {
+    private static List<String> selected(SortedSet<String> accounts, Query query, Options options)
+            throws BadQueryException {
         String wanted = query.text("acc");
         if (accounts.contains(wanted)) {
             return List.of(wanted);
         }
         boolean listsAll = query.flag("accounts") || (options.streams && wanted.isEmpty());
-        return listsAll ? accounts.stream().skip(query.offset()).limit(query.limit()).toList() : List.of();
+        return listsAll
+                ? accounts.stream().skip(query.offset()).limit(query.limit()).toList()
+                : List.of();
     }
 
     /** The details of the account {@code acc}, without the enclosing page. */
     Page account(Query query) throws BadQueryException {
         String account = query.text("acc");
         if (!view.accounts().containsKey(account)) {
-            throw new BadQueryException(
-                    "account \"" + account + "\" " + (node.accounts().contains(account) ? "not jetstream enabled" : "not found"));
+            throw new BadQueryException("account \"" + account + "\" "
+                    + (node.accounts().contains(account) ? "not jetstream enabled" : "not found"));
         }
-        return JsonRecords.page(details(List.of(account), inventory.streams(), Options.of(query)).get(0));
+        return JsonRecords.page(details(List.of(account), inventory.streams(), Options.of(query))
+                .get(0));
     }
 
     /** The field {@code jetstream} of {@code /varz}, and of the statistics in the system account. */
@@ -140,7 +148,8 @@ public final class JetStreamPages {
 
     private Limits limits() {
         JetStreamSettings settings = view.limits().settings();
-        return new Limits(settings.getMaxRequestBatch(), settings.getMaxAckPending(), settings.getMaxDuplicateWindowNanos());
+        return new Limits(
+                settings.getMaxRequestBatch(), settings.getMaxAckPending(), settings.getMaxDuplicateWindowNanos());
     }
 
     private Stats stats(Collection<String> accounts) {
@@ -195,7 +204,8 @@ public final class JetStreamPages {
                         account,
                         accountStats(account, requests.getOrDefault(account, ApiRequests.NONE)),
                         streams.getOrDefault(account, List.of()).stream()
-                                .map(stream -> detail(stream, consumers.getOrDefault(stream.id(), List.of()), cluster, options))
+                                .map(stream -> detail(
+                                        stream, consumers.getOrDefault(stream.id(), List.of()), cluster, options))
                                 .iterator()))
                 .toList();
     }
@@ -275,13 +285,16 @@ public final class JetStreamPages {
         }
         StoredStream stream = view.stream(account, name);
         if (stream == null) {
-            return Optional.of(
-                    new Missing("STREAM", "JetStream stream \"%s\" not found on account \"%s\"".formatted(name, account)));
-        } else if (consumer.isEmpty() || consumersOf(List.of(stream)).stream().anyMatch(each -> each.name().equals(consumer))) {
+            return Optional.of(new Missing(
+                    "STREAM", "JetStream stream \"%s\" not found on account \"%s\"".formatted(name, account)));
+        } else if (consumer.isEmpty()
+                || consumersOf(List.of(stream)).stream()
+                        .anyMatch(each -> each.name().equals(consumer))) {
             return Optional.empty();
         }
         return Optional.of(new Missing(
                 "CONSUMER",
-                "JetStream consumer \"%s\" not found for stream \"%s\" on account \"%s\"".formatted(consumer, name, account)));
+                "JetStream consumer \"%s\" not found for stream \"%s\" on account \"%s\""
+                        .formatted(consumer, name, account)));
     }
 }

@@ -1,6 +1,5 @@
 package io.stanchion.node.monitor.page;
 
-import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -15,6 +14,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.peer.PeerStatus;
@@ -143,10 +143,10 @@ public interface NodeView {
 
     StanCounters streaming();
 
-/** Empty unless the configuration of this node turns JetStream on. */
-default Optional<StreamInventory> jetStream() {
-    return Optional.empty();
-}
+    /** Empty unless the configuration of this node turns JetStream on. */
+    default Optional<StreamInventory> jetStream() {
+        return Optional.empty();
+    }
 
     /** The memory for large messages, by the name of their source. */
     default Map<String, LargeMessageMemory.Usage> largeMessages() {

@@ -53,7 +53,10 @@ public record RequestTarget(String path, Query query) {
 
     /** Whether the page can become large, because it lists subscriptions or streams or has no usual limit, or whether it waits for the leader. */
     public boolean isLong() {
-        return path.equals("/jsz") || !query.text("consumer").isEmpty() || !query.text("subs").isEmpty() || query.lenientNumber("limit") > Query.LIMIT;
+        return path.equals("/jsz")
+                || !query.text("consumer").isEmpty()
+                || !query.text("subs").isEmpty()
+                || query.lenientNumber("limit") > Query.LIMIT;
     }
 
     /** Requests that were meant for a proxy have the whole URL, {@code http://host:port/varz}. */

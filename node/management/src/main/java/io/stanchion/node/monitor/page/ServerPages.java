@@ -1,7 +1,5 @@
 package io.stanchion.node.monitor.page;
 
-import java.util.Optional;
-import io.stanchion.node.monitor.page.JetStreamPages.Missing;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
@@ -12,6 +10,7 @@ import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.admin.ImportWait;
+import io.stanchion.node.monitor.page.JetStreamPages.Missing;
 import io.stanchion.node.monitor.page.Query.BadQueryException;
 import io.stanchion.node.monitor.page.ServerJson.ByKind;
 import io.stanchion.node.monitor.page.ServerJson.Cluster;
@@ -35,6 +34,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -86,47 +86,48 @@ public final class ServerPages {
             query.flag(flag);
         }
         boolean hasJetStream = node.jetStream().isPresent();
-if (query.flag("js-enabled-only") || query.flag("js-enabled")) {
-    return hasJetStream ? liveness() : unwell(Page.UNAVAILABLE, "unavailable", "JetStream not enabled");
-} else if (hasJetStream && query.flag("js-server-only")) {
-    return readiness(query);
-} else if (query.text("account").isEmpty() && !query.text("stream").isEmpty()) {
-    return unwell(Page.BAD_REQUEST, "error", "\"account\" must not be empty when checking stream health");
-} else if (query.text("stream").isEmpty() && !query.text("consumer").isEmpty()) {
-    return unwell(Page.BAD_REQUEST, "error", "\"stream\" must not be empty when checking consumer health");
-}
+        if (query.flag("js-enabled-only") || query.flag("js-enabled")) {
+            return hasJetStream ? liveness() : unwell(Page.UNAVAILABLE, "unavailable", "JetStream not enabled");
+        } else if (hasJetStream && query.flag("js-server-only")) {
+            return readiness(query);
+        } else if (query.text("account").isEmpty() && !query.text("stream").isEmpty()) {
+            return unwell(Page.BAD_REQUEST, "error", "\"account\" must not be empty when checking stream health");
+        } else if (query.text("stream").isEmpty() && !query.text("consumer").isEmpty()) {
+            return unwell(Page.BAD_REQUEST, "error", "\"stream\" must not be empty when checking consumer health");
+        }
         String reason = node.notReadyReason();
         if (!reason.isEmpty()) {
             return unwell(Page.UNAVAILABLE, "unavailable", reason);
         }
         Optional<Missing> missing = JetStreamPages.of(nodeInfo, node)
-        .flatMap(pages -> pages.findMissing(query.text("account"), query.text("stream"), query.text("consumer")));
-if (missing.isPresent()) {
-    return query.flag("details")
-            ? detailed(missing.get(), query)
-            : unwell(Page.NOT_FOUND, "unavailable", missing.get().error());
-}
-String disagreement = node.comparison().disagreement();
+                .flatMap(pages ->
+                        pages.findMissing(query.text("account"), query.text("stream"), query.text("consumer")));
+        if (missing.isPresent()) {
+            return query.flag("details")
+                    ? detailed(missing.get(), query)
+                    : unwell(Page.NOT_FOUND, "unavailable", missing.get().error());
+        }
+        String disagreement = node.comparison().disagreement();
         // It is unknown which replica is wrong, so clients may use this one.
         return disagreement.isEmpty() ? liveness() : warning(disagreement);
     }
 
     private static Page detailed(Missing missing, Query query) {
-    return Page.json(Page.NOT_FOUND, JsonPage.compact(json -> {
-        json.writeStringField("status", "error");
-        json.writeArrayFieldStart("errors");
-        json.writeStartObject();
-        json.writeStringField("type", missing.type());
-        for (String name : List.of("account", "stream", "consumer")) {
-            JsonPage.text(json, name, query.text(name));
-        }
-        json.writeStringField("error", missing.error());
-        json.writeEndObject();
-        json.writeEndArray();
-    }));
-}
+        return Page.json(Page.NOT_FOUND, JsonPage.compact(json -> {
+            json.writeStringField("status", "error");
+            json.writeArrayFieldStart("errors");
+            json.writeStartObject();
+            json.writeStringField("type", missing.type());
+            for (String name : List.of("account", "stream", "consumer")) {
+                JsonPage.text(json, name, query.text(name));
+            }
+            json.writeStringField("error", missing.error());
+            json.writeEndObject();
+            json.writeEndArray();
+        }));
+    }
 
-private static Page warning(String text) {
+    private static Page warning(String text) {
         return Page.json(Page.OK, JsonPage.compact(json -> {
             json.writeStringField("status", "ok");
             json.writeStringField("warning", text);
@@ -203,7 +204,11 @@ private static Page warning(String text) {
                 cluster(network),
                 links(network, LinkProtocol.SUPER_CLUSTER),
                 links(network, LinkProtocol.LEAF),
-                off, JetStreamPages.of(nodeInfo, node).<Section>map(JetStreamPages::section).orElse(off), webSocket.isOn() ? WebSocket.of(webSocket) : off,
+                off,
+                JetStreamPages.of(nodeInfo, node)
+                        .<Section>map(JetStreamPages::section)
+                        .orElse(off),
+                webSocket.isOn() ? WebSocket.of(webSocket) : off,
                 settings.timeoutMillis() / 1000.0,
                 TimeUnit.MILLISECONDS.toNanos(node.limits().writeDeadlineMillis()));
     }
@@ -235,19 +240,19 @@ private static Page warning(String text) {
     }
 
     public Page jetStream(Query query) throws BadQueryException {
-    Optional<JetStreamPages> pages = JetStreamPages.of(nodeInfo, node);
-    if (pages.isPresent()) {
-        return pages.get().server(query, clock);
-    } else if (query.flag("leader-only")) {
-        throw new BadQueryException(JetStreamPages.NOT_LEADER);
+        Optional<JetStreamPages> pages = JetStreamPages.of(nodeInfo, node);
+        if (pages.isPresent()) {
+            return pages.get().server(query, clock);
+        } else if (query.flag("leader-only")) {
+            throw new BadQueryException(JetStreamPages.NOT_LEADER);
+        }
+        return JsonRecords.page(Jsz.disabled(nodeInfo.names().serverId(), clock.instant()));
     }
-    return JsonRecords.page(Jsz.disabled(nodeInfo.names().serverId(), clock.instant()));
-}
 
-/** What {@code /jsz} reports about the account {@code acc}. */
-public Page jetStreamAccount(Query query) throws BadQueryException {
-    return JetStreamPages.of(nodeInfo, node)
-            .orElseThrow(() -> new BadQueryException("jetstream not enabled"))
-            .account(query);
-}
+    /** What {@code /jsz} reports about the account {@code acc}. */
+    public Page jetStreamAccount(Query query) throws BadQueryException {
+        return JetStreamPages.of(nodeInfo, node)
+                .orElseThrow(() -> new BadQueryException("jetstream not enabled"))
+                .account(query);
+    }
 }

@@ -1,19 +1,11 @@
 package io.stanchion.node.admin.stream;
 
-import io.stanchion.gateway.service.StreamTraffic;
-import org.jspecify.annotations.Nullable;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import io.stanchion.proto.command.JetStreamSettings;
-import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
-import java.util.OptionalLong;
-import java.util.List;
-import io.stanchion.proto.SubjectFilter;
-import java.util.ArrayList;
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.limits.JetStreamLimits;
-import java.util.concurrent.TimeUnit;
+import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -25,6 +17,14 @@ import io.stanchion.proto.jetstream.ReplicaInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamState;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Streams and consumers in memory, and a leader that answers at once with pages of two consumers. Every message is a minute old. */
 public final class StoredStreams implements JetStreamView {
@@ -38,8 +38,17 @@ public final class StoredStreams implements JetStreamView {
     /** Adds a stream on {@code orders.>} with five messages of 100 bytes. */
     public StoredStream add(String account, String name, ConsumerInfo.Builder... itsConsumers) {
         StreamInfo.Builder info = StreamInfo.newBuilder()
-                .setConfig(StreamConfig.newBuilder().setName(name).addSubjects("orders.>").setMaxMsgs(10).setDiscard(StreamConfig.Discard.NEW))
-                .setState(StreamState.newBuilder().setMessages(5).setBytes(500).setFirstSeq(1).setLastSeq(5).setConsumerCount(itsConsumers.length));
+                .setConfig(StreamConfig.newBuilder()
+                        .setName(name)
+                        .addSubjects("orders.>")
+                        .setMaxMsgs(10)
+                        .setDiscard(StreamConfig.Discard.NEW))
+                .setState(StreamState.newBuilder()
+                        .setMessages(5)
+                        .setBytes(500)
+                        .setFirstSeq(1)
+                        .setLastSeq(5)
+                        .setConsumerCount(itsConsumers.length));
         StoredStream stream = new StoredStream(streams.size() + 1L, account, info.build());
         streams.add(stream);
         for (ConsumerInfo.Builder consumer : itsConsumers) {
@@ -50,7 +59,9 @@ public final class StoredStreams implements JetStreamView {
 
     /** A durable pull consumer that has never delivered anything. */
     public static ConsumerInfo.Builder durable(String name) {
-        return ConsumerInfo.newBuilder().setName(name).setConfig(ConsumerConfig.newBuilder().setDurableName(name));
+        return ConsumerInfo.newBuilder()
+                .setName(name)
+                .setConfig(ConsumerConfig.newBuilder().setDurableName(name));
     }
 
     public void loseLeader() {
@@ -63,7 +74,8 @@ public final class StoredStreams implements JetStreamView {
 
     public StreamInventory inventory() {
         long storedNanos = NOW_NANOS - TimeUnit.MINUTES.toNanos(1);
-        return new StreamInventory(this, (id, first, last, sink) -> sink.onMessage(first, storedNanos, ByteString.EMPTY), () -> NOW_NANOS);
+        return new StreamInventory(
+                this, (id, first, last, sink) -> sink.onMessage(first, storedNanos, ByteString.EMPTY), () -> NOW_NANOS);
     }
 
     @Override
@@ -73,7 +85,10 @@ public final class StoredStreams implements JetStreamView {
 
     @Override
     public JetStreamLimits limits() {
-        return new JetStreamLimits(JetStreamSettings.newBuilder().setEnabled(true).setMaxStorageBytes(9_000).build());
+        return new JetStreamLimits(JetStreamSettings.newBuilder()
+                .setEnabled(true)
+                .setMaxStorageBytes(9_000)
+                .build());
     }
 
     @Override
@@ -85,7 +100,9 @@ public final class StoredStreams implements JetStreamView {
 
     @Override
     public AccountUsage usage(String account) {
-        long count = streams.stream().filter(stream -> stream.account().equals(account)).count();
+        long count = streams.stream()
+                .filter(stream -> stream.account().equals(account))
+                .count();
         return AccountUsage.newBuilder().setStorage(500 * count).build();
     }
 
@@ -96,7 +113,10 @@ public final class StoredStreams implements JetStreamView {
 
     @Override
     public @Nullable StoredStream stream(String account, String name) {
-        return streams.stream().filter(stream -> stream.isCalled(account + "/" + name)).findAny().orElse(null);
+        return streams.stream()
+                .filter(stream -> stream.isCalled(account + "/" + name))
+                .findAny()
+                .orElse(null);
     }
 
     @Override
@@ -106,26 +126,40 @@ public final class StoredStreams implements JetStreamView {
 
     @Override
     public ClusterInfo cluster() {
-        return ClusterInfo.newBuilder().setName("orders").setLeader("A").addReplicas(ReplicaInfo.newBuilder().setName("B")).build();
+        return ClusterInfo.newBuilder()
+                .setName("orders")
+                .setLeader("A")
+                .addReplicas(ReplicaInfo.newBuilder().setName("B"))
+                .build();
     }
 
     @Override
     public LeaderCalls leader() {
         return (request, onReply) -> onReply.accept(
-                hasLeader ? answer(request) : LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build());
+                hasLeader
+                        ? answer(request)
+                        : LeaderReply.newBuilder()
+                                .setFailure(LeaderReply.Failure.UNAVAILABLE)
+                                .build());
     }
 
     @Override
-public StreamTraffic traffic() {
-return new StreamTraffic();
-}
+    public StreamTraffic traffic() {
+        return new StreamTraffic();
+    }
 
-private LeaderReply answer(LeaderRequest request) {
+    private LeaderReply answer(LeaderRequest request) {
         List<ConsumerInfo> all = consumers.stream()
-                .filter(consumer -> consumer.stream().isCalled(request.getAccount() + "/" + request.getRead().getStream()))
+                .filter(consumer -> consumer.stream()
+                        .isCalled(request.getAccount() + "/" + request.getRead().getStream()))
                 .map(StreamConsumer::info)
                 .toList();
-        List<ConsumerInfo> page = all.stream().skip(request.getRead().getConsumers().getOffset()).limit(2).toList();
-        return LeaderReply.newBuilder().setRead(QueryReply.newBuilder().setTotal(all.size()).addAllConsumers(page)).build();
+        List<ConsumerInfo> page = all.stream()
+                .skip(request.getRead().getConsumers().getOffset())
+                .limit(2)
+                .toList();
+        return LeaderReply.newBuilder()
+                .setRead(QueryReply.newBuilder().setTotal(all.size()).addAllConsumers(page))
+                .build();
     }
 }

@@ -1,17 +1,17 @@
 package io.stanchion.node.admin.stream;
 
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.List;
-import io.stanchion.proto.admin.StreamConsumerSummary;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.stanchion.node.admin.stream.StoredStreams.NOW_NANOS;
 import static io.stanchion.node.admin.stream.StoredStreams.durable;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.proto.admin.Progress;
+import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.jetstream.ConsumerInfo;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
 
 /** The lists of consumers, and what an operator is told about one that does not move. */
 class StreamInventoryTest {
@@ -21,7 +21,8 @@ class StreamInventoryTest {
 
     private void assertExplained(Progress progress, String... parts) throws Exception {
         StoredStream stream = streams.add("$G", "S", consumer);
-        StreamConsumerSummary summary = inventory.explained(inventory.consumers(List.of(stream))).get(0);
+        StreamConsumerSummary summary =
+                inventory.explained(inventory.consumers(List.of(stream))).get(0);
         assertThat(summary.getProgress()).isEqualTo(progress);
         assertThat(summary.getExplanation()).contains(parts).doesNotContain("_INBOX");
     }
@@ -35,8 +36,12 @@ class StreamInventoryTest {
         streams.add("B", "S", durable("x"));
         streams.add("A", "S", durable("a"), durable("b"), durable("c"), durable("d"), durable("e"));
 
-        assertThat(inventory.consumers(inventory.streams("S"))).extracting(StreamConsumer::name).containsExactly("a", "b", "c", "d", "e", "x");
-        assertThat(inventory.streams("B/S")).extracting(StoredStream::qualifiedName).containsExactly("B/S");
+        assertThat(inventory.consumers(inventory.streams("S")))
+                .extracting(StreamConsumer::name)
+                .containsExactly("a", "b", "c", "d", "e", "x");
+        assertThat(inventory.streams("B/S"))
+                .extracting(StoredStream::qualifiedName)
+                .containsExactly("B/S");
     }
 
     @Test
@@ -50,7 +55,10 @@ class StreamInventoryTest {
     @Test
     void shouldSayThatNobodyPulls() throws Exception {
         consumer.setNumPending(5);
-        assertExplained(Progress.OFFLINE, "Consumer C of stream S is 5 messages behind; the oldest of them is 60 s old.", "No client pulls");
+        assertExplained(
+                Progress.OFFLINE,
+                "Consumer C of stream S is 5 messages behind; the oldest of them is 60 s old.",
+                "No client pulls");
     }
 
     @Test
@@ -61,15 +69,26 @@ class StreamInventoryTest {
 
     @Test
     void shouldNameTheQueueGroupThatIsMissing() throws Exception {
-        consumer.setNumPending(5).getConfigBuilder().setDeliverSubject("_INBOX.secret").setDeliverGroup("workers");
+        consumer.setNumPending(5)
+                .getConfigBuilder()
+                .setDeliverSubject("_INBOX.secret")
+                .setDeliverGroup("workers");
         assertExplained(Progress.OFFLINE, "It is not bound", "in queue group workers");
     }
 
     @Test
     void shouldSayThatMaxAckPendingIsReached() throws Exception {
-        consumer.setNumPending(3).setNumAckPending(2).setNumWaiting(1).getConfigBuilder().setMaxAckPending(2);
+        consumer.setNumPending(3)
+                .setNumAckPending(2)
+                .setNumWaiting(1)
+                .getConfigBuilder()
+                .setMaxAckPending(2);
         consumer.getActivityBuilder().setUnacknowledgedSinceNanos(secondsAgo(41));
-        assertExplained(Progress.STUCK, "2 messages are delivered and not acknowledged", "for 41 s", "That is its max_ack_pending");
+        assertExplained(
+                Progress.STUCK,
+                "2 messages are delivered and not acknowledged",
+                "for 41 s",
+                "That is its max_ack_pending");
     }
 
     @Test
@@ -81,7 +100,11 @@ class StreamInventoryTest {
 
     @Test
     void shouldPointAtTheMessageOnWhichTheClientFails() throws Exception {
-        consumer.setNumAckPending(1).setNumWaiting(1).getActivityBuilder().setWorstSequence(4).setWorstRedeliveries(7);
+        consumer.setNumAckPending(1)
+                .setNumWaiting(1)
+                .getActivityBuilder()
+                .setWorstSequence(4)
+                .setWorstRedeliveries(7);
         assertExplained(Progress.STUCK, "Message 4 was redelivered 7 times", "nats stream get S 4");
     }
 

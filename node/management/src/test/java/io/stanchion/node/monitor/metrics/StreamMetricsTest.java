@@ -1,20 +1,20 @@
 package io.stanchion.node.monitor.metrics;
 
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
-import io.stanchion.testkit.Documents;
+import static io.stanchion.node.admin.stream.StoredStreams.durable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.stanchion.node.admin.stream.StoredStreams;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.testkit.Documents;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import java.util.regex.MatchResult;
 import java.util.Map;
-import java.io.ByteArrayOutputStream;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static io.stanchion.node.admin.stream.StoredStreams.durable;
-
-import io.stanchion.proto.jetstream.ConsumerInfo;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 
 class StreamMetricsTest {
     private static final Pattern METRIC = Pattern.compile("\\bstanchion_(stream|jetstream)_[a-z_]+\\b");
@@ -30,10 +30,16 @@ class StreamMetricsTest {
 
     @Test
     void shouldLimitTheSeriesAndGiveNoneToEphemeralConsumers() throws IOException {
-        streams.add("A", "FIRST", ConsumerInfo.newBuilder().setName("Xq7"), durable("kept").setNumPending(3), durable("later"));
+        streams.add(
+                "A",
+                "FIRST",
+                ConsumerInfo.newBuilder().setName("Xq7"),
+                durable("kept").setNumPending(3),
+                durable("later"));
         streams.add("A", "SECOND");
 
-        assertThat(new StreamMetrics(streams.inventory(), 1, families).collect(true)).isEqualTo(Map.of("streams", 2, "stream_consumers", 2));
+        assertThat(new StreamMetrics(streams.inventory(), 1, families).collect(true))
+                .isEqualTo(Map.of("streams", 2, "stream_consumers", 2));
         assertThat(page())
                 .contains(
                         "stanchion_stream_consumer_lag_messages{account=\"A\",consumer=\"kept\",stream=\"FIRST\"} 3.0",
@@ -54,11 +60,16 @@ class StreamMetricsTest {
     void shouldHaveEveryMetricThatTheDashboardAndTheAlertsName() throws IOException {
         streams.add("A", "FIRST", durable("kept"));
         new StreamMetrics(streams.inventory(), 10, families).collect(true);
-        List<String> present = METRIC.matcher(page()).results().map(MatchResult::group).toList();
+        List<String> present =
+                METRIC.matcher(page()).results().map(MatchResult::group).toList();
 
         for (String file : List.of("dashboard.json", "alerts.yml")) {
-            String text = Documents.text(Documents.ROOT.resolve("deploy/monitoring").resolve(file));
-            assertThat(METRIC.matcher(text).results().map(MatchResult::group)).as(file).isNotEmpty().isSubsetOf(present);
+            String text =
+                    Documents.text(Documents.ROOT.resolve("deploy/monitoring").resolve(file));
+            assertThat(METRIC.matcher(text).results().map(MatchResult::group))
+                    .as(file)
+                    .isNotEmpty()
+                    .isSubsetOf(present);
         }
     }
 }

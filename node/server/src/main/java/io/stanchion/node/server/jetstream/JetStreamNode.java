@@ -1,11 +1,11 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.node.calls.CallForwarder;
 import io.stanchion.node.calls.CallServer;
 import io.stanchion.node.config.JetStreamConfig;
@@ -78,7 +78,8 @@ public final class JetStreamNode implements AutoCloseable {
                 .serveJetStream(() -> new JetStreamPorts(
                         account -> parts.accounts().named(account).router(),
                         parts.machine().streams(),
-                        this::publish, resources.traffic()));
+                        this::publish,
+                        resources.traffic()));
     }
 
     private JetStreamService newService(Account account) {
@@ -227,14 +228,14 @@ public final class JetStreamNode implements AutoCloseable {
     }
 
     String domain() {
-return configured.domain();
-}
+        return configured.domain();
+    }
 
-public StreamTraffic traffic() {
-return resources.traffic();
-}
+    public StreamTraffic traffic() {
+        return resources.traffic();
+    }
 
-public LeaderCalls calls() {
+    public LeaderCalls calls() {
         return calls;
     }
 

@@ -1,37 +1,38 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.store.stream.StreamEntry;
-import java.util.OptionalLong;
+import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.node.admin.stream.JetStreamView;
-import io.stanchion.gateway.service.LeaderCalls;
-import java.util.Map;
-import java.util.stream.Collectors;
-import io.stanchion.raftsm.store.stream.StreamReader;
 import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
-import io.stanchion.raftsm.model.stream.Matches;
 import io.stanchion.node.admin.stream.StoredStream;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.ratis.StanchionStateMachine;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.raftsm.model.limits.JetStreamLimits;
-import java.util.SortedMap;
-import java.util.ArrayList;
-import io.stanchion.raftsm.model.stream.Work;
-import java.util.List;
-import java.util.TreeMap;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.stream.Matches;
+import io.stanchion.raftsm.model.stream.Work;
+import io.stanchion.raftsm.ratis.StanchionStateMachine;
+import io.stanchion.raftsm.store.stream.StreamEntry;
+import io.stanchion.raftsm.store.stream.StreamReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The view that operators have of JetStream at this node. Thread-safe.
  *
  * @param node null if JetStream is off; streams may be stored nevertheless
  */
-public record NodeJetStreamView(StanchionStateMachine machine, @Nullable JetStreamNode node) implements JetStreamView {
+public record NodeJetStreamView(
+        StanchionStateMachine machine, @Nullable JetStreamNode node) implements JetStreamView {
     @Override
     public String domain() {
         return node == null ? "" : node.domain();
@@ -46,7 +47,9 @@ public record NodeJetStreamView(StanchionStateMachine machine, @Nullable JetStre
     public SortedMap<String, ApiRequests> accounts() {
         SortedMap<String, ApiRequests> accounts = new TreeMap<>();
         if (node != null) {
-            node.services().forEach((account, service) -> accounts.put(account, new ApiRequests(service.requests(), service.errors())));
+            node.services()
+                    .forEach((account, service) ->
+                            accounts.put(account, new ApiRequests(service.requests(), service.errors())));
         }
         return accounts;
     }
@@ -57,27 +60,31 @@ public record NodeJetStreamView(StanchionStateMachine machine, @Nullable JetStre
     }
 
     /** False during the start, and while a checkpoint is being installed. */
-private boolean isOpen() {
-return !machine.view().settings().equals(ReplicatedSettings.NONE);
-}
+    private boolean isOpen() {
+        return !machine.view().settings().equals(ReplicatedSettings.NONE);
+    }
 
-/** Waits for apply once for each account, not for each stream. */
+    /** Waits for apply once for each account, not for each stream. */
     @Override
     public List<StoredStream> streams() {
         if (!isOpen()) {
-return List.of();
-}
-StreamReader reader = machine.streams();
+            return List.of();
+        }
+        StreamReader reader = machine.streams();
         List<StoredStream> streams = new ArrayList<>();
-        reader.all().stream().collect(Collectors.groupingBy(StreamEntry::account)).forEach((account, entries) -> {
-            Map<String, Long> ids = entries.stream().collect(Collectors.toMap(entry -> entry.config().getName(), StreamEntry::id));
-            for (StreamInfo info : reader.list(account, "", 0, Integer.MAX_VALUE).items()) {
-                Long id = ids.get(info.getConfig().getName());
-                if (id != null) { // otherwise it was created meanwhile
-                    streams.add(new StoredStream(id, account, info));
-                }
-            }
-        });
+        reader.all().stream()
+                .collect(Collectors.groupingBy(StreamEntry::account))
+                .forEach((account, entries) -> {
+                    Map<String, Long> ids = entries.stream()
+                            .collect(Collectors.toMap(entry -> entry.config().getName(), StreamEntry::id));
+                    for (StreamInfo info :
+                            reader.list(account, "", 0, Integer.MAX_VALUE).items()) {
+                        Long id = ids.get(info.getConfig().getName());
+                        if (id != null) { // otherwise it was created meanwhile
+                            streams.add(new StoredStream(id, account, info));
+                        }
+                    }
+                });
         return streams;
     }
 
@@ -108,7 +115,9 @@ StreamReader reader = machine.streams();
     @Override
     public LeaderCalls leader() {
         return node == null
-                ? (request, onReply) -> onReply.accept(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build())
+                ? (request, onReply) -> onReply.accept(LeaderReply.newBuilder()
+                        .setFailure(LeaderReply.Failure.UNAVAILABLE)
+                        .build())
                 : node.calls();
     }
 
