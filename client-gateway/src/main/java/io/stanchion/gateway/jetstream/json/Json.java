@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.stanchion.proto.JetStreamError;
 import java.io.ByteArrayOutputStream;
@@ -76,6 +77,11 @@ public final class Json {
                 .reduce((outer, inner) -> outer + "." + inner)
                 .map(field -> "wrong value of field " + field)
                 .orElse("expected one object");
+    }
+
+    /** A record as a tree, for documents that contain it. */
+    public static ObjectNode tree(Record content) {
+        return MAPPER.valueToTree(content);
     }
 
     /** One object with a field {@code type}, followed by the components of all parts. */

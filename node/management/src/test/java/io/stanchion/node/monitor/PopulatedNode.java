@@ -12,6 +12,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.monitor.page.FaultToleranceStatus;
@@ -30,6 +31,9 @@ public final class PopulatedNode implements NodeView {
     String notReady = "no leader";
     String closed = "no leader";
     String outdated = "";
+    String role = "Follower";
+    String leader = "";
+    Optional<StreamInventory> jetStream = Optional.empty();
     NetworkStatus network = NetworkStatus.NONE;
     private final StanCounters streaming = new StanCounters();
 
@@ -60,12 +64,17 @@ public final class PopulatedNode implements NodeView {
 
     @Override
     public String role() {
-        return "Follower";
+        return role;
     }
 
     @Override
     public String leader() {
-        return "";
+        return leader;
+    }
+
+    @Override
+    public Optional<StreamInventory> jetStream() {
+        return jetStream;
     }
 
     @Override

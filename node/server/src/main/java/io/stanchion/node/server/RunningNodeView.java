@@ -15,6 +15,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.admin.Inventory;
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.config.AdminConfig;
@@ -167,7 +168,14 @@ record RunningNodeView(
 
     @Override
     public Inventory inventory() {
-        return clients.inventory();
+        return clients.adminParts().inventory();
+    }
+
+    @Override
+    public Optional<StreamInventory> jetStream() {
+        return clients.jetStream() == null
+                ? Optional.empty()
+                : Optional.of(clients.adminParts().streams());
     }
 
     @Override
