@@ -9,6 +9,7 @@ import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.status.LinkTraffic;
 import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.node.monitor.page.JetStreamPages;
 import io.stanchion.node.monitor.page.JsonRecords;
 import io.stanchion.node.monitor.page.NetworkPages;
 import io.stanchion.node.monitor.page.NodeInfo;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The statistics that the node publishes every ten seconds, and in reply to the {@code PING} request that discovers servers. */
 final class ServerStatistics implements SystemService {
@@ -76,7 +78,8 @@ final class ServerStatistics implements SystemService {
                         + routes.size()
                         + gateways.stream()
                                 .mapToInt(Gateway::inboundConnections)
-                                .sum());
+                                .sum(),
+                JetStreamPages.of(nodeInfo, node).map(JetStreamPages::summary).orElse(null));
     }
 
     /** Shows the connections to the other nodes as routes. Tools wait for an answer of each active server. */
@@ -143,7 +146,8 @@ final class ServerStatistics implements SystemService {
             @JsonInclude(NON_DEFAULT) long staleConnections,
             @JsonInclude(NON_EMPTY) List<Route> routes,
             @JsonInclude(NON_EMPTY) List<Gateway> gateways,
-            int activeServers) {}
+            int activeServers,
+            @Nullable Record jetstream) {}
 
     private record Gateway(long gwid, String name, Traffic sent, Traffic received, int inboundConnections) {}
 

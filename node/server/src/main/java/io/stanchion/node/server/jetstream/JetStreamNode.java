@@ -5,6 +5,7 @@ import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.node.calls.CallForwarder;
 import io.stanchion.node.calls.CallServer;
 import io.stanchion.node.config.JetStreamConfig;
@@ -77,7 +78,8 @@ public final class JetStreamNode implements AutoCloseable {
                 .serveJetStream(() -> new JetStreamPorts(
                         account -> parts.accounts().named(account).router(),
                         parts.machine().streams(),
-                        this::publish));
+                        this::publish,
+                        resources.traffic()));
     }
 
     private JetStreamService newService(Account account) {
@@ -223,6 +225,14 @@ public final class JetStreamNode implements AutoCloseable {
     /** Whether no response is waiting for a reconnecting client. */
     public boolean hasAnsweredAll() {
         return services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
+    }
+
+    String domain() {
+        return configured.domain();
+    }
+
+    public StreamTraffic traffic() {
+        return resources.traffic();
     }
 
     public LeaderCalls calls() {
