@@ -43,14 +43,15 @@ final class Progress implements Checker {
     }
 
     private static boolean isConflict(Operation request) {
-return request.isRefused() && request.sequence() != Event.NONE;
-}
+        return request.isRefused() && request.sequence() != Event.NONE;
+    }
 
-private static List<String> omissions(History history) {
+    private static List<String> omissions(History history) {
         List<String> omissions = new ArrayList<>();
         for (Action action : REQUESTS) {
             // On a slow machine, every compare-and-set may lose its race.
-if (Operation.allOf(history, action).stream().noneMatch(request -> request.isOk() || isConflict(request))) { omissions.add("no " + action + " was carried out");
+            if (Operation.allOf(history, action).stream().noneMatch(request -> request.isOk() || isConflict(request))) {
+                omissions.add("no " + action + " was carried out");
             }
         }
         if (Operation.allOf(history, Action.STREAM_PUBLISH).stream().noneMatch(Deduplication::isDuplicate)) {

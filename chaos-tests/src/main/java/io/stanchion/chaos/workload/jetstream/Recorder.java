@@ -6,7 +6,6 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.MessageStamp;
-
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
