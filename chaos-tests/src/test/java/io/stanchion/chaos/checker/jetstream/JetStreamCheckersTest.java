@@ -244,7 +244,7 @@ class JetStreamCheckersTest {
     @CsvSource({"2,0", "3,1"})
     void shouldLetASlowWatchMissOnlyWhatTheBucketHasRemoved(long firstSeen, int findings) {
         round.events.removeIf(event -> event.party().equals("watch-0"));
-        LongStream.rangeClosed(firstSeen, MESSAGES).forEach(n -> round.watch(10 + n, "watch-0", n, n));
+        LongStream.rangeClosed(firstSeen, MESSAGES).forEach(n -> round.watch(10.0 + n, "watch-0", n, n));
 
         assertThat(round.checkedBy(new Watches())).hasSize(findings);
     }
