@@ -41,11 +41,10 @@ class JetStreamClusterIT {
     void shouldServeWithAnyMajorityAndNeverBeStaleThroughAnyNode() throws Exception {
         TestCluster cluster = closing(TestCluster.unstarted(index -> JetStreamServer.ENABLED, 3, List.of()));
         List<TestNode> nodes = cluster.nodes();
-        nodes.subList(0, 2).forEach(TestNode::start);
-        nodes.subList(0, 2).forEach(TestNode::awaitReady);
+        cluster.startTogether(nodes.subList(0, 2));
+cluster.awaitReady();
         connect(cluster, nodes.get(0).clientPort()).createStream();
-        nodes.get(2).start();
-        cluster.awaitReady();
+        cluster.restart(nodes.get(2));
         List<JetStreamClient> clients = new ArrayList<>();
         for (TestNode node : nodes) {
             clients.add(connect(cluster, node.clientPort()));
@@ -76,11 +75,12 @@ class JetStreamClusterIT {
         connect(cluster, node.clientPort()).createStreamOfFive();
 
         node.stop();
-        node.start(text -> text.replace(JetStreamServer.ENABLED, ""));
+        node.start(); // without the settings of the cluster
         node.awaitReady();
         connect(cluster, node.clientPort()).request("s.a", "").hasStatus("503");
 
-        cluster.restart(node);
+        node.stop();
+cluster.restart(node);
         connect(cluster, node.clientPort()).publish("s.a", "x").has("'seq':6");
     }
 
