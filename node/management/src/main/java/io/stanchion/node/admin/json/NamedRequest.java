@@ -24,6 +24,8 @@ public enum NamedRequest {
     CHANNELS(Kind.QUERY, "channels", "channels", List.of(), List.of("channels", "patterns", "left_out")),
     DURABLES(Kind.QUERY, "durables", "consumers", List.of(), List.of("consumers", "left_out")),
     CLIENTS(Kind.QUERY, "clients", "clients", List.of(), List.of("clients", "left_out")),
+    STREAMS(Kind.QUERY, "streams", "streams", List.of(), List.of("streams", "left_out", "jetstream")),
+    CONSUMERS(Kind.QUERY, "consumers", "stream_consumers", List.of(), List.of("stream_consumers", "left_out")),
     EXPLAIN(Kind.QUERY, "explain", "explain", List.of("channel"), List.of()),
     PEEK(Kind.READ_MESSAGES, "peek", "peek", List.of("channel"), List.of("messages", "last_sequence", "channel_id")),
     PUBLISH(Kind.CHANGE, "publish", "publish", List.of("channel"), List.of()),

@@ -77,6 +77,10 @@ final class MetricFamilies {
         return series;
     }
 
+    void add(MetricSnapshot family) {
+        families.add(family);
+    }
+
     MetricSnapshots build() {
         return new MetricSnapshots(families);
     }

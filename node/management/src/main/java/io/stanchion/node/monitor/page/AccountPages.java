@@ -52,7 +52,9 @@ public final class AccountPages {
                 account.equals(node.accounts().system()),
                 false,
                 true,
-                false,
+                node.jetStream()
+                        .filter(streams -> streams.view().accounts().containsKey(account.name()))
+                        .isPresent(),
                 node.network().leafNodes(account.name()),
                 clients.size(),
                 clients.stream().mapToLong(ConnectionStatus::subscriptions).sum(),
