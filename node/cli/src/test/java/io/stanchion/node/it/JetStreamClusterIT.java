@@ -42,7 +42,7 @@ class JetStreamClusterIT {
         TestCluster cluster = closing(TestCluster.unstarted(index -> JetStreamServer.ENABLED, 3, List.of()));
         List<TestNode> nodes = cluster.nodes();
         cluster.startTogether(nodes.subList(0, 2));
-cluster.awaitReady();
+        cluster.awaitReady();
         connect(cluster, nodes.get(0).clientPort()).createStream();
         cluster.restart(nodes.get(2));
         List<JetStreamClient> clients = new ArrayList<>();
@@ -72,7 +72,10 @@ cluster.awaitReady();
     void shouldKeepStreamsWhileJetStreamIsOff() throws Exception {
         TestCluster cluster = closing(TestCluster.startWith(JetStreamServer.ENABLED, 1));
         TestNode node = cluster.nodes().get(0);
-        connect(cluster, node.clientPort()).createStreamOfFive();
+        JetStreamClient before = connect(cluster, node.clientPort());
+        before.createStreamOfFive("'max_age':" + JetStreamClient.nanos(3_600_000));
+        before.createConsumer();
+        before.ack(before.pull(1).next(), "+ACK");
 
         node.stop();
         node.start(); // without the settings of the cluster
@@ -80,8 +83,10 @@ cluster.awaitReady();
         connect(cluster, node.clientPort()).request("s.a", "").hasStatus("503");
 
         node.stop();
-cluster.restart(node);
-        connect(cluster, node.clientPort()).publish("s.a", "x").has("'seq':6");
+        cluster.restart(node);
+        JetStreamClient after = connect(cluster, node.clientPort());
+        after.publish("s.a", "x").has("'seq':6");
+        assertThat(after.pull(1).next().sequence()).isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -108,6 +113,25 @@ cluster.restart(node);
 
         assertThat(near.api("STREAM.NAMES").texts("/streams", "")).containsExactly("N");
         assertThat(far.api("STREAM.NAMES").texts("/streams", "")).containsExactly("F");
+    }
+
+    @Test
+    void shouldServeAnotherClusterOnlyByTheDomain() throws Exception {
+        LinkKind kind = LinkKind.SUPER_CLUSTER;
+        int serverPort = LoopbackPorts.free(1);
+        List<Integer> ports = LinkedCluster.freePorts(1);
+        LinkedCluster linked = closing(LinkedCluster.start(
+                kind,
+                ReferenceServer.Version.LATEST,
+                kind.ofServer(serverPort, ports),
+                index -> kind.ofNode(ports.get(index), serverPort) + "jetstream { domain: near }\n",
+                1,
+                List.of()));
+        JetStreamClient far = connect(linked.cluster(), linked.reference().port());
+
+        useThroughLink(far, "near", "N");
+
+        far.request(JetStreamClient.API + "STREAM.NAMES", "").hasStatus("503");
     }
 
     /** Each request is repeated while it has no responders, because interest takes a moment to cross the link. */

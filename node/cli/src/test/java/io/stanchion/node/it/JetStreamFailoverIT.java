@@ -44,11 +44,13 @@ class JetStreamFailoverIT {
 
     private final List<AutoCloseable> resources = new ArrayList<>();
     private TestCluster cluster;
+    private TestNode follower;
 
     /** Returns a client of a follower. */
     private JetStreamClient start() throws IOException {
         cluster = closing(TestCluster.startWith(JetStreamServer.ENABLED, 3));
-        return closing(new JetStreamClient(new JetStreamServer.Nodes(cluster)));
+        follower = cluster.awaitFollower();
+        return closing(new JetStreamClient(new JetStreamServer.Nodes(cluster), follower.clientPort()));
     }
 
     private <T extends AutoCloseable> T closing(T resource) {
@@ -65,6 +67,9 @@ class JetStreamFailoverIT {
 
     /** Returns when this client is served again. */
     private void loseLeader(JetStreamClient js) {
+        if (follower.isLeader()) { // a leader with a slow disk has handed over to it
+            cluster.transfer(cluster.awaitFollower());
+        }
         cluster.stopLeader();
         eventually(() -> js.api("INFO").succeeds());
     }
@@ -259,6 +264,7 @@ class JetStreamFailoverIT {
         network.healAll();
         eventually(() -> js.publish("s.a", "x").succeeds());
         js.ack(delivery, "+ACK");
-        js.assertAckFloor(1, 1);
+        js.consumerInfo()
+                .has("'num_ack_pending':0,'ack_floor':{'stream_seq':1}"); // consumer sequences continue after a gap
     }
 }

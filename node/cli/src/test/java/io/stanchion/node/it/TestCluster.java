@@ -170,11 +170,11 @@ final class TestCluster implements AutoCloseable {
 
     /** All at once: none is ready before a majority runs. */
     void startAll() {
-startTogether(nodes);
-}
+        startTogether(nodes);
+    }
 
-void startTogether(List<TestNode> some) {
-CompletableFuture<?>[] starts = some.stream()
+    void startTogether(List<TestNode> some) {
+        CompletableFuture<?>[] starts = some.stream()
                 .map(node -> CompletableFuture.runAsync(() -> start(node)))
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(starts).join();

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The replies to one gateway. Those that collect until the thread of its link runs travel in one frame. Thread-safe. */
@@ -17,6 +18,9 @@ final class ReplyOutbox {
     private static final int FRAME_BYTES_MAX = 256 << 10;
     private static final long RETRY_MILLIS = 5;
 
+    /** A link that is replaced drops its tasks. So a drain that has not finished after this time is scheduled again. */
+    private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final CallContext context;
     private final String gateway;
 
@@ -24,6 +28,7 @@ final class ReplyOutbox {
     private final Deque<NumberedReply> replies = new ArrayDeque<>();
     private long bytes;
     private boolean isScheduled;
+    private long scheduledNanos;
 
     ReplyOutbox(CallContext context, String gateway) {
         this.context = context;
@@ -47,10 +52,11 @@ final class ReplyOutbox {
                 replies.add(part);
                 bytes += part.getSerializedSize();
             }
-            if (isScheduled) {
+            if (isScheduled && context.nanos() - scheduledNanos < LOST_NANOS) {
                 return;
             }
             isScheduled = true;
+            scheduledNanos = context.nanos();
         }
         schedule(context.nanos());
     }
