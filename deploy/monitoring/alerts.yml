@@ -253,8 +253,8 @@ groups:
         annotations:
           summary: >-
             No client uses consumer {{ $labels.consumer }} of stream {{ $labels.stream }}, and messages have waited for it for
-            {{ $value | humanizeDuration }}. Start its client, or run "nats consumer rm {{ $labels.stream }} {{ $labels.consumer }}"
-            in account {{ $labels.account }} if nobody needs it any more.
+            {{ $value | humanizeDuration }}. Start its client, or run
+            "stanchion delete-consumer '{{ $labels.account }}/{{ $labels.stream }}' {{ $labels.consumer }}" if nobody needs it any more.
 
       - alert: StanchionStreamMessagesExhausted
         expr: >-

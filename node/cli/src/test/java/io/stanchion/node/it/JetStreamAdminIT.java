@@ -118,6 +118,43 @@ class JetStreamAdminIT {
     }
 
     @Test
+    void shouldPurgeAndDeleteOnlyWhatIsConfirmed() throws IOException {
+        js.createConsumer();
+        assertPrints(
+                "This deletes up to 2 of the 5 messages of stream SHOP/S",
+                "purge-stream",
+                "S",
+                "--up-to",
+                "2",
+                "--dry-run");
+        assertPrints(
+                "This deletes consumer C of stream SHOP/S .* 5 messages behind",
+                "delete-consumer",
+                "S",
+                "C",
+                "--dry-run");
+        assertThat(Shell.run(follower, "delete-stream", "S").status())
+                .as("without a confirmation")
+                .isEqualTo(1);
+        assertThat(follower.post("/api/delete-stream", "{\"stream\": \"S\"}").statusCode())
+                .as("without a login")
+                .isEqualTo(403);
+        js.assertState("'messages':5,'consumer_count':1");
+
+        assertThat(Shell.run(follower, "purge-stream", "S", "--up-to", "2", "--yes")
+                        .out())
+                .isEqualTo("deleted 2 messages of stream SHOP/S");
+        assertThat(Shell.run(follower, "delete-consumer", "S", "D", "--yes").err())
+                .contains("consumer not found");
+        assertThat(Shell.run(follower, "delete-consumer", "S", "C", "--yes").status())
+                .isZero();
+        js.assertState("'messages':3,'first_seq':3,'consumer_count':0");
+        assertThat(Shell.run(follower, "delete-stream", "SHOP/S", "--yes").out())
+                .isEqualTo("deleted stream SHOP/S with 3 messages and 0 consumers");
+        js.streamInfo().fails(404, 10059);
+    }
+
+    @Test
     void shouldSayWhatWasMeant() throws IOException {
         js.createConsumer();
         assertThat(Shell.run(follower, "explain", "S", "c").err())

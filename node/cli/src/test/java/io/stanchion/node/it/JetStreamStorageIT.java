@@ -105,11 +105,15 @@ class JetStreamStorageIT {
     }
 
     /** Awaits a comparison that includes all that is applied now. */
-    private static void assertEqualReplicas(TestCluster cluster) {
+    private static void assertEqualReplicas(TestCluster cluster) throws IOException {
         long applied = cluster.awaitLeader().page("/api/cluster").findValues("applied_index").stream()
                 .mapToLong(JsonNode::asLong)
                 .max()
                 .orElseThrow();
+        try (JetStreamClient js = connect(cluster)) { // replicas are compared only after a change
+            js.api("STREAM.CREATE.marker", "'name':'marker'").succeeds();
+            js.api("STREAM.DELETE.marker").succeeds();
+        }
         for (TestNode node : cluster.nodes()) {
             JsonNode replicas = await().until(
                             () -> node.page("/streaming/serverz").path("replicas"),

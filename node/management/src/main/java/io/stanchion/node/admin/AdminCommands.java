@@ -4,6 +4,8 @@ import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.ChannelNames;
+import io.stanchion.node.admin.stream.StreamCommands;
+import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
 import io.stanchion.proto.QualifiedName;
@@ -61,6 +63,7 @@ public final class AdminCommands {
     private final OldServerCheck opening;
     private final FeatureLevelUpgrader level;
     private final ReplicaView replica;
+    private final StreamCommands streams;
     private final Supplier<Refusal.Code> publishRefusal;
     private final IntSupplier payloadBytesMax;
     private final Supplier<Set<String>> accounts;
@@ -76,6 +79,7 @@ public final class AdminCommands {
             OldServerCheck opening,
             FeatureLevelUpgrader level,
             ReplicaView replica,
+            StreamInventory streams,
             Supplier<Refusal.Code> publishRefusal,
             IntSupplier payloadBytesMax,
             Supplier<Set<String>> accounts) {
@@ -83,6 +87,7 @@ public final class AdminCommands {
         this.opening = opening;
         this.level = level;
         this.replica = replica;
+        this.streams = new StreamCommands(streams, this::appendForStream);
         this.publishRefusal = publishRefusal;
         this.payloadBytesMax = payloadBytesMax;
         this.accounts = accounts;
@@ -98,6 +103,9 @@ public final class AdminCommands {
                     PURGE,
                     MOVE_DURABLE,
                     DELETE_DURABLE,
+                    PURGE_STREAM,
+                    DELETE_STREAM,
+                    DELETE_CONSUMER,
                     DISCONNECT,
                     OPEN,
                     IMPORT -> true;
@@ -132,6 +140,9 @@ public final class AdminCommands {
             case MOVE_DURABLE -> moveDurable(request.getMoveDurable());
             case DELETE_DURABLE -> deleteDurable(request.getDeleteDurable());
             case DISCONNECT -> disconnect(request.getDisconnect());
+            case PURGE_STREAM -> streams.purge(request.getPurgeStream(), PURGE_NANOS, answer);
+            case DELETE_STREAM -> streams.deleteStream(request.getDeleteStream());
+            case DELETE_CONSUMER -> streams.deleteConsumer(request.getDeleteConsumer());
             case OPEN -> open();
             case IMPORT -> beginImport(request.getImport());
             default ->
@@ -391,6 +402,12 @@ public final class AdminCommands {
                     "the cluster did not answer within " + ANSWER_SECONDS
                             + " s, and may still do it; \"stanchion cluster status\" shows which nodes are missing");
         }
+    }
+
+    private ReplyProto appendForStream(CommandProto.Builder command) throws AdminException, InterruptedException {
+        ReplyProto reply = append(ReplicatedLog.NO_CHANNEL, command);
+        refuse(reply, "", "");
+        return reply;
     }
 
     /** @param what is to be deleted */

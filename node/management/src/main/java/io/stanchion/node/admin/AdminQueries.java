@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.stanchion.node.admin.Inventory.BusyLeaderException;
 import io.stanchion.node.admin.Inventory.NotLeaderException;
 import io.stanchion.node.admin.stream.StreamInventory;
+import io.stanchion.node.admin.stream.StreamQueries;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;
@@ -122,7 +123,7 @@ public final class AdminQueries {
     }
 
     /** The first items, as far as they fit into {@link #LIST_BYTES_MAX}. */
-    static <T extends Message> List<T> fitting(List<T> items) {
+    public static <T extends Message> List<T> fitting(List<T> items) {
         long bytes = 0;
         for (int i = 0; i < items.size(); i++) {
             bytes += items.get(i).getSerializedSize();

@@ -3,6 +3,7 @@ package io.stanchion.node.admin;
 import static io.stanchion.node.admin.ClusterQueries.firstSequence;
 import static io.stanchion.node.admin.HumanFormat.count;
 
+import io.stanchion.node.admin.stream.StreamDryRun;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;
@@ -40,13 +41,17 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
             case DELETE_CHANNEL -> deleteChannel(bound.getDeleteChannelBuilder(), queries);
             case MOVE_DURABLE -> moveDurable(bound.getMoveDurableBuilder(), queries);
             case DELETE_DURABLE -> deleteDurable(bound.getDeleteDurableBuilder(), queries);
+            case PURGE_STREAM -> new StreamDryRun(cluster).describe(bound.getPurgeStreamBuilder());
+            case DELETE_STREAM -> new StreamDryRun(cluster).describe(bound.getDeleteStreamBuilder());
+            case DELETE_CONSUMER -> new StreamDryRun(cluster).describe(bound.getDeleteConsumerBuilder());
             case DISCONNECT -> disconnect(request.getDisconnect().getClientId(), queries);
             case OPEN ->
                 "This admits clients, and permanently ends the wait for an import. A channel that clients publish to cannot"
                         + " be imported afterwards.";
             default -> throw new IllegalArgumentException(request.getRequestCase() + " is not destructive");
         };
-        boolean deletesNothing = bound.hasPurge() && bound.getPurge().getUpTo() == 0;
+        boolean deletesNothing = (bound.hasPurge() && bound.getPurge().getUpTo() == 0)
+                || (bound.hasPurgeStream() && bound.getPurgeStream().getUpTo() == 0);
         return new DryRun(effect, deletesNothing ? Optional.empty() : Optional.of(bound.build()));
     }
 

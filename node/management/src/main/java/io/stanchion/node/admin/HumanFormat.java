@@ -59,7 +59,7 @@ public final class HumanFormat {
     }
 
     /** Names that may have been meant, the most likely first. */
-    static List<String> near(String word, List<String> known) {
+    public static List<String> near(String word, List<String> known) {
         List<String> near = new ArrayList<>();
         if (word.length() > NEAR_LETTERS_MAX) {
             return near;

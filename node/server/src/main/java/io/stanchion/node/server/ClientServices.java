@@ -307,6 +307,7 @@ final class ClientServices {
                 new OldServerCheck(replica.importWait(), access::hasDuplicateServer),
                 level,
                 replica.machine().view(),
+                adminParts.streams(),
                 replica::adminPublishRefusal,
                 this::adminPayloadMaxBytes,
                 () -> moreStreaming);

@@ -143,6 +143,9 @@ final class AdminClient {
     /** A purge of many messages takes several requests. */
     private void complete(AdminConnection connection, AdminRequest.Builder change) throws IOException {
         AdminReply reply = change(connection, change);
+        while (reply.getUnfinished() && change.hasPurgeStream()) {
+            reply = change(connection, change);
+        }
         while (reply.getUnfinished()) {
             PurgeRequest.Builder rest = PurgeRequest.newBuilder()
                     .setChannel(change.getPurge().getChannel())

@@ -2,8 +2,8 @@ package io.stanchion.node.cli.command;
 
 import io.stanchion.node.cli.command.option.Confirmation;
 import io.stanchion.node.cli.command.option.ConnectionOptions;
-import io.stanchion.node.cli.command.option.DurationConverter;
 import io.stanchion.node.cli.command.option.LimitOptions;
+import io.stanchion.node.cli.command.option.TimeArguments;
 import io.stanchion.node.cli.command.option.UsageErrors;
 import io.stanchion.node.cli.connection.AdminConnection;
 import io.stanchion.node.cli.output.ListTables;
@@ -11,7 +11,9 @@ import io.stanchion.node.cli.output.StreamTables;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.CreateChannelRequest;
 import io.stanchion.proto.admin.DeleteChannelRequest;
+import io.stanchion.proto.admin.DeleteConsumerRequest;
 import io.stanchion.proto.admin.DeleteDurableRequest;
+import io.stanchion.proto.admin.DeleteStreamRequest;
 import io.stanchion.proto.admin.DisconnectRequest;
 import io.stanchion.proto.admin.ExplainRequest;
 import io.stanchion.proto.admin.LimitChannelRequest;
@@ -20,6 +22,7 @@ import io.stanchion.proto.admin.MoveDurableRequest;
 import io.stanchion.proto.admin.OpenRequest;
 import io.stanchion.proto.admin.PeekRequest;
 import io.stanchion.proto.admin.PurgeRequest;
+import io.stanchion.proto.admin.PurgeStreamRequest;
 import io.stanchion.proto.admin.StreamConsumersRequest;
 import io.stanchion.proto.admin.StreamsRequest;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
@@ -27,10 +30,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
-import java.time.OffsetDateTime;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -53,6 +53,7 @@ import picocli.CommandLine.Spec;
         modelTransformer = ConnectionOptions.Inherited.class)
 public final class AdminCommand {
     private static final String CHANNEL = "CHANNEL";
+    private static final String STREAM = "STREAM";
     private static final String STREAM_NAME = "NAME or ACCOUNT/NAME; all if it is left out.";
 
     @Spec
@@ -115,7 +116,7 @@ public final class AdminCommand {
     @Command(description = "Lists the streams of JetStream, buckets included.", mixinStandardHelpOptions = true)
     int streams(
             @Mixin OutputOptions outputOptions,
-            @Parameters(paramLabel = "STREAM", arity = "0..1", defaultValue = "", description = STREAM_NAME)
+            @Parameters(paramLabel = STREAM, arity = "0..1", defaultValue = "", description = STREAM_NAME)
                     String stream) {
         return adminClient()
                 .show(
@@ -134,7 +135,7 @@ public final class AdminCommand {
             mixinStandardHelpOptions = true)
     int consumers(
             @Mixin OutputOptions outputOptions,
-            @Parameters(paramLabel = "STREAM", arity = "0..1", defaultValue = "", description = STREAM_NAME)
+            @Parameters(paramLabel = STREAM, arity = "0..1", defaultValue = "", description = STREAM_NAME)
                     String stream) {
         return adminClient()
                 .show(
@@ -300,20 +301,8 @@ public final class AdminCommand {
                 .setChannel(channel)
                 .setUpTo(upTo)
                 .setAll(isAll)
-                .setOlderThanMillis(olderThan == null ? 0 : millis(olderThan));
+                .setOlderThanMillis(olderThan == null ? 0 : new TimeArguments(commandLine()).millis(olderThan));
         return adminClient().change(AdminRequest.newBuilder().setPurge(purge), confirmation);
-    }
-
-    private long millis(String duration) {
-        try {
-            long millis = DurationConverter.millis(duration);
-            if (millis > 0) {
-                return millis;
-            }
-            throw new IllegalArgumentException("the duration must be longer than 0");
-        } catch (IllegalArgumentException e) {
-            throw usage(String.valueOf(e.getMessage()));
-        }
     }
 
     @Command(
@@ -358,28 +347,9 @@ public final class AdminCommand {
                 .setToStart(isToStart)
                 .setToEnd(isToEnd);
         if (time != null) {
-            setTime(move, time);
+            new TimeArguments(commandLine()).setTime(move, time);
         }
         return adminClient().change(AdminRequest.newBuilder().setMoveDurable(move), confirmation);
-    }
-
-    private void setTime(MoveDurableRequest.Builder move, String time) {
-        Optional<OffsetDateTime> moment = moment(time);
-        if (moment.isPresent()) {
-            move.setToTimeMillis(moment.get().toInstant().toEpochMilli());
-        } else if (time.contains("-")) {
-            throw usage("\"" + time + "\" is no time; write it like 2026-03-01T12:00:00Z");
-        } else {
-            move.setToAgeMillis(millis(time));
-        }
-    }
-
-    private static Optional<OffsetDateTime> moment(String time) {
-        try {
-            return Optional.of(OffsetDateTime.parse(time));
-        } catch (DateTimeException e) {
-            return Optional.empty();
-        }
     }
 
     @Command(
@@ -406,6 +376,45 @@ public final class AdminCommand {
                                         .setClientId(clientId)
                                         .setForce(isForced)),
                         confirmation);
+    }
+
+    @Command(
+            name = "purge-stream",
+            description = "Deletes messages of a stream, the oldest first.",
+            mixinStandardHelpOptions = true)
+    int purgeStream(
+            @Parameters(paramLabel = STREAM) String stream,
+            @Option(names = "--all", description = "All messages.") boolean isAll,
+            @Option(names = "--up-to", paramLabel = "SEQUENCE", description = "Messages up to this one.") long upTo,
+            @Mixin Confirmation confirmation) {
+        if (isAll == (upTo > 0)) {
+            throw usage("specify what to delete: --all or --up-to SEQUENCE");
+        }
+        PurgeStreamRequest.Builder purge =
+                PurgeStreamRequest.newBuilder().setStream(stream).setAll(isAll).setUpTo(upTo);
+        return adminClient().change(AdminRequest.newBuilder().setPurgeStream(purge), confirmation);
+    }
+
+    @Command(
+            name = "delete-stream",
+            description = "Deletes a stream with its messages and consumers.",
+            mixinStandardHelpOptions = true)
+    int deleteStream(@Parameters(paramLabel = STREAM) String stream, @Mixin Confirmation confirmation) {
+        DeleteStreamRequest.Builder delete = DeleteStreamRequest.newBuilder().setStream(stream);
+        return adminClient().change(AdminRequest.newBuilder().setDeleteStream(delete), confirmation);
+    }
+
+    @Command(
+            name = "delete-consumer",
+            description = "Deletes a consumer of a stream with its position.",
+            mixinStandardHelpOptions = true)
+    int deleteConsumer(
+            @Parameters(paramLabel = STREAM) String stream,
+            @Parameters(paramLabel = "CONSUMER") String name,
+            @Mixin Confirmation confirmation) {
+        DeleteConsumerRequest.Builder delete =
+                DeleteConsumerRequest.newBuilder().setStream(stream).setName(name);
+        return adminClient().change(AdminRequest.newBuilder().setDeleteConsumer(delete), confirmation);
     }
 
     @Command(

@@ -35,6 +35,9 @@ public enum NamedRequest {
     DELETE_CHANNEL(Kind.CHANGE, "delete-channel", "delete_channel", List.of("channel"), List.of()),
     MOVE_DURABLE(Kind.CHANGE, "move-durable", "move_durable", List.of("channel", "name"), List.of()),
     DELETE_DURABLE(Kind.CHANGE, "delete-durable", "delete_durable", List.of("channel", "name"), List.of()),
+    PURGE_STREAM(Kind.CHANGE, "purge-stream", "purge_stream", List.of("stream"), List.of("unfinished")),
+    DELETE_STREAM(Kind.CHANGE, "delete-stream", "delete_stream", List.of("stream"), List.of()),
+    DELETE_CONSUMER(Kind.CHANGE, "delete-consumer", "delete_consumer", List.of("stream", "name"), List.of()),
     DISCONNECT(Kind.CHANGE, "disconnect", "disconnect", List.of("client_id"), List.of());
 
     private final Kind kind;

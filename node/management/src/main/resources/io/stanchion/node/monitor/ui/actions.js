@@ -257,6 +257,35 @@ export function deleteDurable(consumer) {
   });
 }
 
+function streamOf(stream) {
+  return {stream: `${stream.account}/${stream.name}`, stream_id: stream.stream_id};
+}
+
+export function deleteStream(stream) {
+  confirm({
+    title: 'Delete a stream',
+    content: [h('p', {}, 'This deletes the stream ', named(stream.path), ' with ', h('b', {}, counted(stream.messages, 'message')), ' and ',
+        h('b', {}, counted(stream.consumers, 'consumer')), ', on all nodes. It cannot be undone.')],
+    action: 'Delete stream',
+    isDanger: true,
+    run: () => perform('delete-stream', streamOf(stream))
+  });
+}
+
+export function deleteStreamConsumer(consumer) {
+  confirm({
+    title: 'Delete a consumer',
+    content: [
+      h('p', {}, 'This deletes the consumer ', named(consumer.name), ' of the stream ', named(consumer.path), ' with its position. It cannot be undone.'),
+      h('p', {}, consumer.lag > 0 ? `It has not acknowledged ${counted(consumer.lag, 'message')} yet.` : 'It has acknowledged everything.'),
+      h('p', {}, 'A stream with interest retention also deletes the messages that no other consumer needs.')
+    ],
+    action: 'Delete consumer',
+    isDanger: true,
+    run: () => perform('delete-consumer', {stream: `${consumer.account}/${consumer.stream}`, name: consumer.name})
+  });
+}
+
 export function disconnect(clientId, subscriptions) {
   confirm({
     title: 'Disconnect a client',

@@ -1,5 +1,6 @@
 // The streams and consumers of JetStream.
 
+import {deleteStream, deleteStreamConsumer} from './actions.js';
 import {ask} from './api.js';
 import {PROGRESS} from './channel.js';
 import {h, reconcile, setClass, setText, Table} from './dom.js';
@@ -61,8 +62,10 @@ export function streamConsumerCard(isStreamShown) {
   const badge = h('span');
   const where = isStreamShown ? h('a', {class: 'name'}) : null;
   const explanation = h('p');
-  const card = h('article', {class: 'card'}, h('h3', {}, badge, ' ', title, where && ' on stream ', where), explanation);
+  const card = h('article', {class: 'card'}, h('h3', {}, badge, ' ', title, where && ' on stream ', where), explanation,
+      h('p', {class: 'buttons'}, h('button', {type: 'button', click: () => deleteStreamConsumer(card.consumer)}, 'Delete consumer')));
   card.show = consumer => {
+    card.consumer = consumer;
     setText(title, `${kind(consumer)} consumer ${name(consumer.name)}`);
     setText(badge, PROGRESS[consumer.progress]);
     setClass(badge, `badge ${consumer.progress}`);
@@ -82,13 +85,16 @@ export class StreamView {
     this.facts = h('p', {class: 'facts'});
     this.consumers = h('div', {class: 'cards'});
     this.nobody = h('p', {class: 'rest'}, 'This stream has no consumers.');
-    this.element = h('div', {}, h('div', {class: 'heading'}, h('h2', {class: 'name'}, h('bdi', {}, name(path)))), this.facts,
+    this.actions = h('span', {class: 'buttons'}, h('button', {type: 'button', click: () => deleteStream(this.stream)}, 'Delete stream\u2026'));
+    this.element = h('div', {}, h('div', {class: 'heading'}, h('h2', {class: 'name'}, h('bdi', {}, name(path))), this.actions), this.facts,
         h('h3', {}, 'Consumers'), this.nobody, this.consumers);
   }
 
   update({streams, streamConsumers}) {
     const stream = streams.find(each => each.path === this.path);
     const consumers = streamConsumers.filter(consumer => consumer.path === this.path);
+    this.stream = stream;
+    this.actions.hidden = !stream;
     setText(this.facts, stream ? describe(stream) : 'There is no such stream now.');
     this.nobody.hidden = consumers.length > 0 || !stream;
     reconcile(this.consumers, consumers, consumer => consumer.key, () => streamConsumerCard(false), (card, consumer) => card.show(consumer));

@@ -1,9 +1,9 @@
-package io.stanchion.node.admin;
+package io.stanchion.node.admin.stream;
 
-import io.stanchion.node.admin.stream.StoredStream;
-import io.stanchion.node.admin.stream.StreamConsumer;
-import io.stanchion.node.admin.stream.StreamConsumerDiagnosis;
-import io.stanchion.node.admin.stream.StreamInventory;
+import io.stanchion.node.admin.AdminException;
+import io.stanchion.node.admin.AdminQueries;
+import io.stanchion.node.admin.HumanFormat;
+import io.stanchion.node.admin.Inventory;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.admin.StreamConsumerSummary;
@@ -13,21 +13,21 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 
 /** Answers the admin requests about the streams and consumers of JetStream. */
-final class StreamQueries {
+public final class StreamQueries {
     /** Further consumers of a list have no explanation, so that the reply stays small. */
     private static final int EXPLAINED_MAX = 1_000;
 
     private final StreamInventory inventory;
 
-    StreamQueries(StreamInventory inventory) {
+    public StreamQueries(StreamInventory inventory) {
         this.inventory = inventory;
     }
 
-    boolean exists(String name) {
+    public boolean exists(String name) {
         return !inventory.streams(name).isEmpty();
     }
 
-    void listStreams(String name, AdminReply.Builder reply) throws AdminException {
+    public void listStreams(String name, AdminReply.Builder reply) throws AdminException {
         List<StoredStream> streams = find(name);
         reply.addAllStreams(AdminQueries.fitting(streams.stream()
                 .limit(Inventory.LIST_MAX)
@@ -36,7 +36,7 @@ final class StreamQueries {
         reply.setLeftOut(streams.size() - reply.getStreamsCount()).setJetstream(inventory.isServed());
     }
 
-    void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply)
+    public void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply)
             throws AdminException, InterruptedException {
         List<StoredStream> streams = find(request.getStream());
         List<StreamConsumer> consumers = consumersOf(streams);
@@ -55,7 +55,7 @@ final class StreamQueries {
      *
      * @param consumer empty for all
      */
-    List<String> explain(String name, String consumer) throws AdminException, InterruptedException {
+    public List<String> explain(String name, String consumer) throws AdminException, InterruptedException {
         List<StoredStream> streams = find(name);
         List<StreamConsumer> all = consumersOf(streams);
         if (all.isEmpty()) {
@@ -81,17 +81,17 @@ final class StreamQueries {
     }
 
     /** A sentence about the stream that may be meant by a channel that does not exist; empty if there is none. */
-    String suggestionFor(String channel) {
+    public String suggestionFor(String channel) {
         if (exists(channel)) {
             return channel
-                    + " is a stream: \"stanchion streams\" shows it, and the command \"nats stream\" reads and changes it";
+                    + " is a stream: \"stanchion streams\" shows it, \"purge-stream\" and \"delete-stream\" change it, and the command \"nats stream\" reads it";
         }
         List<String> near = HumanFormat.near(channel, names());
         return near.isEmpty() ? "" : "There is a stream \"" + near.get(0) + "\"";
     }
 
     /** @param name empty for all */
-    private List<StoredStream> find(String name) throws AdminException {
+    List<StoredStream> find(String name) throws AdminException {
         List<StoredStream> found = name.isEmpty() ? inventory.streams() : inventory.streams(name);
         if (found.isEmpty() && !name.isEmpty()) {
             throw new AdminException(
