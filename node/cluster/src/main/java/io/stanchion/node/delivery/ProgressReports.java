@@ -137,6 +137,7 @@ final class ProgressReports {
 
     private boolean isDue(long now) {
         if (!dispatchers.isActive() || (reports.isEmpty() && frames.isEmpty() && waiters.isEmpty())) {
+            dueNanos = Deadlines.NONE; // the changed consumers may have been deleted since
             return false;
         }
         if (dueNanos == Deadlines.NONE) {
