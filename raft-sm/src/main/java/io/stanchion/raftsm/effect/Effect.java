@@ -93,6 +93,9 @@ public sealed interface Effect {
     /** There is more to be trimmed than one entry may take time for: propose a tick at once. */
     record TrimUnfinished() implements Effect {}
 
-    /** An administrator has set an age limit: propose ticks, even if the settings have no age limit. */
+    /** A stream or an administrator has set an age limit: propose ticks, even if the settings have no age limit. */
     record MessagesExpire() implements Effect {}
+
+    /** The oldest message of a stream expires at this time (log clock, Unix nanoseconds): do not wait for the regular tick after it. */
+    record MessageExpiresAt(long deadlineNanos) implements Effect {}
 }

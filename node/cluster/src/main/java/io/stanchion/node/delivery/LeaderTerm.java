@@ -9,6 +9,7 @@ import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.peer.AcksFrame;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.HeartbeatNow;
+import io.stanchion.raftsm.effect.Effect.MessageExpiresAt;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
 import io.stanchion.raftsm.effect.Effect.SessionOpened;
@@ -228,6 +229,8 @@ final class LeaderTerm implements Runnable {
                 proposals.tickNow();
             } else if (effect instanceof MessagesExpire) {
                 proposals.keepTicking();
+            } else if (effect instanceof MessageExpiresAt expiry) {
+                proposals.tickBy(expiry.deadlineNanos());
             } else if (!deliveries.perform(effect) && !channels.perform(effect)) {
                 flush(opened);
                 performOnSession(effect);

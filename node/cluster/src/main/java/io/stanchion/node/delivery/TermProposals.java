@@ -21,6 +21,9 @@ final class TermProposals {
     private static final Logger logger = LoggerFactory.getLogger(TermProposals.class);
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long HELD_POLL_NANOS = NANOS_PER_MILLI;
+    /** The least delay of a tick for an expiring message, so that a stream whose messages expire all the time causes few entries. */
+    private static final long EXPIRY_DELAY_NANOS_MIN = 250_000_000L;
+
     private static final CommandProto TICK =
             CommandProto.newBuilder().setTick(TickProto.getDefaultInstance()).build();
 
@@ -43,6 +46,9 @@ final class TermProposals {
 
     private boolean isTickUnanswered;
     private boolean isTickUrgent;
+
+    /** When a message of a stream expires next, on the log's clock; each tick reports it anew. */
+    private long expiryNanos = Long.MAX_VALUE;
 
     TermProposals(long term, LeaderSettings settings, Proposer proposer, Clocks clocks) {
         this.term = term;
@@ -98,6 +104,21 @@ final class TermProposals {
         tickIn(0);
     }
 
+    /** Moves the next tick forward to this time of the log's clock, if it would come later. */
+    void tickBy(long deadlineNanos) {
+        expiryNanos = Math.min(expiryNanos, deadlineNanos);
+        long nanos = nanosUntilTick();
+        if (due.of(TICK) != Deadlines.NONE && due.of(TICK) - clocks.monotonicNanos() > nanos) {
+            tickIn(nanos);
+        }
+    }
+
+    private long nanosUntilTick() {
+        return expiryNanos == Long.MAX_VALUE
+                ? tickNanos
+                : Math.min(tickNanos, Math.max(EXPIRY_DELAY_NANOS_MIN, expiryNanos - clocks.logNanos()));
+    }
+
     /** Proposes the start of the term without further waiting. Does nothing if it was proposed already. */
     void beginTermNow() {
         if (due.of(takeOver) != Deadlines.NONE) {
@@ -121,6 +142,7 @@ final class TermProposals {
             if (command.hasTick()) {
                 isTickUnanswered = true;
                 isTickUrgent = false;
+                expiryNanos = Long.MAX_VALUE;
             }
             proposer.propose(proposed, reply -> onReply(proposed, reply.getRefusal()));
         }
@@ -135,7 +157,7 @@ final class TermProposals {
         if (command.hasTick()) {
             isTickUnanswered = false; // never two at once
             if (isTickUrgent || ticking) {
-                tickIn(isTickUrgent ? 0 : tickNanos);
+                tickIn(isTickUrgent ? 0 : nanosUntilTick());
             }
         } else if (refusal.getCode() != Refusal.Code.NONE && (!command.hasConfigure() || command.equals(configure))) {
             logger.warn("STREAM: {} was refused, trying again: {}", command.getCommandCase(), refusal.getCode());

@@ -36,6 +36,9 @@ final class ContentEditor {
     /** The rows that this command has used. Saves computing their keys, which may need hashes. */
     private final Map<ByteString, SubjectRow> subjects = new LinkedHashMap<>();
 
+    /** The last subject that was looked up in vain. A publish asks for its subject several times. */
+    private @Nullable ByteString absent;
+
     private final List<MessageSet> stored = new ArrayList<>();
     private final TreeMap<Long, Removal> removals = new TreeMap<>();
     private @Nullable Removal lastRemoval;
@@ -98,10 +101,12 @@ final class ContentEditor {
     @Nullable
     SubjectRow subject(ByteString subject) {
         SubjectRow row = subjects.get(subject);
-        if (row == null) {
+        if (row == null && !subject.equals(absent)) {
             work.spend(Work.ROW);
             row = content.subject(subject);
-            if (row != null) {
+            if (row == null) {
+                absent = subject;
+            } else {
                 subjects.put(row.subject, row);
             }
         }
@@ -145,6 +150,7 @@ final class ContentEditor {
                 new SubjectRow(content.space, SubjectRow.key(index, content.space, subject), subject, content.last + 1);
         index.add(row);
         subjects.put(subject, row);
+        absent = null;
         content.subjects++;
         return row;
     }

@@ -14,6 +14,7 @@ import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
+import io.stanchion.raftsm.effect.Effect.MessageExpiresAt;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.Channel;
@@ -148,15 +149,27 @@ public final class Stream {
         }
     }
 
+    /** When the oldest message expires; {@code Long.MAX_VALUE} for never. */
+    long expiryNanos() {
+        long maxAge = config.getMaxAgeNanos();
+        return maxAge <= 0 || content.messages == 0 || maxAge > Long.MAX_VALUE - content.firstTimeNanos
+                ? Long.MAX_VALUE
+                : content.firstTimeNanos + maxAge;
+    }
+
     public StreamReply publish(
             ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
         expireIds(out);
         ContentEditor editor = edit(Cause.LIMITS, out);
         enforceAge(editor, out);
+        boolean wasEmpty = content.messages == 0;
         StorageQuota.Room room = streams.quota().room(account, config, limits);
         StreamReply reply = new Publication(this, editor, room, records, out).apply(conditions);
         enforceTotals(editor);
         finish(editor, out);
+        if (wasEmpty && expiryNanos() != Long.MAX_VALUE) {
+            out.add(new MessageExpiresAt(expiryNanos()));
+        }
         return reply;
     }
 
@@ -229,9 +242,7 @@ public final class Stream {
     }
 
     private boolean hasExpiredMessage(EffectCollector out) {
-        return config.getMaxAgeNanos() > 0
-                && content.messages > 0
-                && out.timeNanos() - content.firstTimeNanos >= config.getMaxAgeNanos();
+        return expiryNanos() <= out.timeNanos();
     }
 
     private void enforceAge(ContentEditor editor, EffectCollector out) {

@@ -11,6 +11,7 @@ import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.record.ChannelRecord;
 import io.stanchion.proto.stream.StreamRow;
 import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.effect.Effect.MessageExpiresAt;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
@@ -233,11 +234,16 @@ public final class Streams {
 
     /** Removes the messages beyond the limits of all streams, or asks for another tick. Returns whether nothing is left. */
     public boolean enforceLimits(EffectCollector out) {
+        long expiryNanos = Long.MAX_VALUE;
         for (Stream stream : byId.values()) {
             if (!stream.enforce(out)) {
                 out.add(new TrimUnfinished());
                 return false;
             }
+            expiryNanos = Math.min(expiryNanos, stream.expiryNanos());
+        }
+        if (expiryNanos != Long.MAX_VALUE) {
+            out.add(new MessageExpiresAt(expiryNanos));
         }
         return true;
     }
