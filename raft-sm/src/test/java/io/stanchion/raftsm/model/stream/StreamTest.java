@@ -4,7 +4,6 @@ import static io.stanchion.raftsm.StreamCommands.ACCOUNT;
 import static io.stanchion.raftsm.StreamCommands.NAME;
 import static io.stanchion.raftsm.StreamCommands.TICK;
 import static io.stanchion.raftsm.StreamCommands.config;
-import static io.stanchion.raftsm.StreamCommands.create;
 import static io.stanchion.raftsm.StreamCommands.update;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -106,7 +105,7 @@ class StreamTest {
 
     @Test
     void shouldWriteTwoRowsOfTheIndexForABulkRun() {
-        apply(create(config()));
+        apply(StreamCommands.create(config()));
         apply(publish(4_000, i -> "s.a"));
 
         assertThat(indexWrites).isEqualTo(2);
@@ -117,11 +116,13 @@ class StreamTest {
     @Test
     void shouldApplyTheRulesForCreatingAndUpdating() {
         assertThat(errorOf(update(config()))).isEqualTo("STREAM_NOT_FOUND");
-        assertThat(apply(create(config())).getExisted()).isFalse();
-        assertThat(apply(create(config())).getExisted()).isTrue();
-        assertThat(errorOf(create(config().setMaxMsgs(5)))).isEqualTo("STREAM_NAME_IN_USE");
-        assertThat(errorOf(create(config().setName("T").setSubjects(0, "*.a")))).isEqualTo("SUBJECTS_OVERLAP");
-        assertThat(errorOf(create(config().setName("T").setSubjects(0, "s")))).isEmpty();
+        assertThat(apply(StreamCommands.create(config())).getExisted()).isFalse();
+        assertThat(apply(StreamCommands.create(config())).getExisted()).isTrue();
+        assertThat(errorOf(StreamCommands.create(config().setMaxMsgs(5)))).isEqualTo("STREAM_NAME_IN_USE");
+        assertThat(errorOf(StreamCommands.create(config().setName("T").setSubjects(0, "*.a"))))
+                .isEqualTo("SUBJECTS_OVERLAP");
+        assertThat(errorOf(StreamCommands.create(config().setName("T").setSubjects(0, "s"))))
+                .isEmpty();
         assertThat(errorOf(update(config().setStorage(StreamConfig.Storage.MEMORY))))
                 .isEqualTo("STORAGE_NOT_UPDATABLE");
         assertThat(errorOf(update(config().setRetention(StreamConfig.Retention.WORKQUEUE))))
@@ -140,12 +141,13 @@ class StreamTest {
                 .setMaxStreams(2));
         StreamConfig.Builder other = config().setName("T").setSubjects(0, "t");
 
-        assertThat(errorOf(create(config().setStorage(StreamConfig.Storage.MEMORY))))
+        assertThat(errorOf(StreamCommands.create(config().setStorage(StreamConfig.Storage.MEMORY))))
                 .isEqualTo("INSUFFICIENT_MEMORY");
-        assertThat(errorOf(create(other.setMaxBytes(60)))).isEmpty();
-        assertThat(errorOf(create(config().setMaxBytes(41)))).isEqualTo("INSUFFICIENT_STORAGE");
-        assertThat(errorOf(create(config()))).isEmpty();
-        assertThat(errorOf(create(other.setName("U").setSubjects(0, "u")))).isEqualTo("TOO_MANY_STREAMS");
+        assertThat(errorOf(StreamCommands.create(other.setMaxBytes(60)))).isEmpty();
+        assertThat(errorOf(StreamCommands.create(config().setMaxBytes(41)))).isEqualTo("INSUFFICIENT_STORAGE");
+        assertThat(errorOf(StreamCommands.create(config()))).isEmpty();
+        assertThat(errorOf(StreamCommands.create(other.setName("U").setSubjects(0, "u"))))
+                .isEqualTo("TOO_MANY_STREAMS");
         assertThat(errorOf(publish(3, i -> "s.a"))).isEqualTo("ACCOUNT_RESOURCES_EXCEEDED");
 
         AccountUsage usage = store.restore().streams().usage(ACCOUNT);
@@ -155,7 +157,7 @@ class StreamTest {
 
     @Test
     void shouldPurgeManySubjectsInSeveralEntries() {
-        apply(create(config()));
+        apply(StreamCommands.create(config()));
         apply(publish(2 * MANY, i -> "s." + i % 2 + "." + i));
         PurgeProto.Builder purge = PurgeProto.newBuilder().setFilter("s.0.*").setKeep(10);
 
@@ -173,7 +175,7 @@ class StreamTest {
 
     @Test
     void shouldPurgeEverythingInOneEntryWithoutReadingTheIndex() {
-        apply(create(config()));
+        apply(StreamCommands.create(config()));
         apply(publish(MANY, i -> "s." + i));
 
         assertThat(apply(StreamCommands.purge(PurgeProto.newBuilder())).getPurged())
@@ -184,7 +186,7 @@ class StreamTest {
 
     @Test
     void shouldLeaveTheRestOfALoweredLimitToTicks() {
-        apply(create(config()));
+        apply(StreamCommands.create(config()));
         apply(publish(3 * MANY, i -> "s." + i % MANY));
 
         apply(update(config().setMaxMsgsPerSubject(1)));
@@ -196,7 +198,7 @@ class StreamTest {
 
     @Test
     void shouldLeaveTheRestOfALargeRollupToTicks() {
-        apply(create(config()));
+        apply(StreamCommands.create(config()));
         apply(publish(1, i -> "s.other"));
         for (int run = 0; run < MANY; run++) {
             apply(publish(1, i -> "s.a"));
@@ -215,7 +217,7 @@ class StreamTest {
 
     @Test
     void shouldFollowThePostingsOfASubjectThroughDeletesInAnyOrder() {
-        apply(create(config()));
+        apply(StreamCommands.create(config()));
         TreeSet<Long> expected = new TreeSet<>();
         for (int run = 0; run < 400; run++) {
             expected.add(apply(publish(2, i -> "s." + i)).getFirstSequence());
@@ -245,7 +247,7 @@ class StreamTest {
 
     @Test
     void shouldForgetMessageIdsAfterTheirWindowAndTellLongOnesApart() {
-        apply(create(config().setDuplicateWindowNanos(100).setMaxMsgs(1)));
+        apply(StreamCommands.create(config().setDuplicateWindowNanos(100).setMaxMsgs(1)));
         String prefix = "x".repeat(1_000);
         PublishConditions.Builder one = PublishConditions.newBuilder().setMessageId(StreamCommands.utf8(prefix + 1));
         apply(publish("s.a", one));
@@ -262,7 +264,7 @@ class StreamTest {
 
     @Test
     void shouldTellTheLeaderWhenTheOldestMessageExpires() {
-        apply(create(config().setMaxAgeNanos(100)));
+        apply(StreamCommands.create(config().setMaxAgeNanos(100)));
         assertThat(effects).contains(new Effect.MessagesExpire());
         apply(publish(1, i -> "s.a"));
         assertThat(effects).contains(new Effect.MessageExpiresAt(101));
