@@ -20,6 +20,7 @@ import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.raftsm.store.DatabaseCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -136,7 +137,18 @@ public final class BackupCommand implements Callable<Integer> {
 
     private static String content(Manifest backup) {
         Manifest.Totals totals = backup.totals();
-        return totals.messages() < 0 ? "" : content(totals.messages(), totals.channels()) + ", ";
+        return totals.messages() < 0 ? "" : content(totals) + ", ";
+    }
+
+    static String content(Manifest.Totals totals) {
+        String ofChannels = content(totals.messages(), totals.channels());
+        return totals.streams() == 0
+                ? ofChannels
+                : ofChannels + " and " + content(new StreamTotals(totals.streams(), totals.streamMessages()));
+    }
+
+    static String content(StreamTotals totals) {
+        return HumanFormat.count(totals.messages(), "message") + " in " + HumanFormat.count(totals.streams(), "stream");
     }
 
     static String content(long messages, long channels) {
@@ -181,6 +193,7 @@ public final class BackupCommand implements Callable<Integer> {
                         "VERSION",
                         ":LOG ENTRY",
                         ":CHANNELS",
+                        ":STREAMS",
                         ":MESSAGES",
                         ":SIZE",
                         "ENCRYPTED");
@@ -192,7 +205,8 @@ public final class BackupCommand implements Callable<Integer> {
                             backup.source().version(),
                             backup.position().index(),
                             known(backup.totals().channels()),
-                            known(backup.totals().messages()),
+                            known(backup.totals().streams()),
+                            known(backup.totals().messages() + backup.totals().streamMessages()),
                             ListTables.size(backup.bytes()),
                             backup.source().isEncrypted() ? "yes" : "no");
                 }
@@ -256,8 +270,7 @@ public final class BackupCommand implements Callable<Integer> {
                 : Encryption.off();
         progress.begin("reading all messages of the latest backup", 0);
         DatabaseCopy.Content content = backupVerifier.open(latest, encryption);
-        out().println("the backup of " + latest.time() + " can be opened: "
-                + content(content.totals().messages(), content.totals().channels()));
+        out().println("the backup of " + latest.time() + " can be opened: " + content(Manifest.Totals.of(content)));
     }
 
     static Encryption encryption(String file, String clusterId) throws IOException {

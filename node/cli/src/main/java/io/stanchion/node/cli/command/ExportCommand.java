@@ -23,6 +23,7 @@ import io.stanchion.proto.QualifiedName;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.StreamTotals;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -188,6 +189,7 @@ public final class ExportCommand implements Callable<Integer> {
         List<ExportedChannel> channels =
                 BackupReader.read(directory, backup, storeEncryption(backup), (state, messages) -> {
                     checkAccount(state);
+                    warnOfStreams(StreamTotals.of(state.streams()));
                     long bytes = SqlExport.channelsOf(state, account).stream()
                             .mapToLong(Channel::bytes)
                             .sum();
@@ -230,6 +232,16 @@ public final class ExportCommand implements Callable<Integer> {
                     + " --account for the home account");
         } else if (!accounts.isEmpty()) {
             commandLine().getErr().println("left out, because each account needs its own database: " + others);
+        }
+    }
+
+    private void warnOfStreams(StreamTotals streams) {
+        if (streams.streams() > 0) {
+            commandLine()
+                    .getErr()
+                    .println("left out, because nats-streaming-server has no JetStream: "
+                            + BackupCommand.content(streams)
+                            + ", with their consumers; \"stanchion backup\" copies everything");
         }
     }
 
