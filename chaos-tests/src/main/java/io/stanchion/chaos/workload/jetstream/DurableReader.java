@@ -33,7 +33,7 @@ final class DurableReader {
     private static final int REJECTED_PERCENT = 3;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final FetchConsumeOptions PULL =
-            FetchConsumeOptions.builder().maxMessages(4).expiresIn(1_000).build();
+            FetchConsumeOptions.builder().maxMessages(16).expiresIn(1_000).build();
 
     private final ConsumerPlan plan;
     private final Connection connection;
@@ -84,14 +84,16 @@ final class DurableReader {
     private void pullForever(ConsumerContext consumer) {
         while (!Thread.currentThread().isInterrupted()) {
             long beginNanos = System.nanoTime();
+            long nextNanos = beginNanos + RETRY_NANOS; // an empty pull can end at once
             try (FetchConsumer pull = consumer.fetch(PULL)) {
                 for (Message message = pull.nextMessage(); message != null; message = pull.nextMessage()) {
                     onMessage(message, beginNanos);
+                    nextNanos = beginNanos;
                 }
             } catch (Exception e) {
                 log.debug("a pull from {} has failed", plan.name(), e);
             }
-            LockSupport.parkNanos(beginNanos + RETRY_NANOS - System.nanoTime());
+            LockSupport.parkNanos(nextNanos - System.nanoTime());
         }
     }
 

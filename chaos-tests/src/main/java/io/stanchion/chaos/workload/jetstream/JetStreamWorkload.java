@@ -55,7 +55,13 @@ public final class JetStreamWorkload {
     private final AtomicBoolean stopped;
     private final Recorder recorder;
     private final Random random;
+
+    /** For publishes and Key-Value requests, which wait as long as those of NATS Streaming. */
+    private final JetStreamOptions loadOptions;
+
+    /** For all other requests. They are repeated, so a lost one should not block its thread for long. */
     private final JetStreamOptions options;
+
     private final Connection connection;
     private final StreamPublisher logPublisher;
     private final StreamPublisher jobPublisher;
@@ -78,10 +84,8 @@ public final class JetStreamWorkload {
         this.stopped = stopped;
         recorder = new Recorder(history, stopped);
         random = new Random(plan.seed());
-        options = JetStreamOptions.builder()
-                .domain(plan.isBehindLink() ? ClusterRequirements.JETSTREAM_DOMAIN : null)
-                .requestTimeout(plan.timeout().dividedBy(2))
-                .build();
+        loadOptions = optionsWith(plan.timeout());
+        options = optionsWith(plan.timeout().dividedBy(2));
         String name = plan.name() + "-jetstream";
         connection = Nats.connectReconnectOnConnect(Connections.options(name, plan.urls())
                 .connectionListener((source, change) -> recorder.note(
@@ -89,10 +93,10 @@ public final class JetStreamWorkload {
                 .build());
         keyValue = untilSuccess(() -> {
             Streams.create(connection, options);
-            return new KeyValueClient(connection, options, plan.number(), recorder);
+            return new KeyValueClient(connection, loadOptions, plan.number(), recorder);
         });
-        logPublisher = new StreamPublisher(connection.jetStream(options), Streams.LOG, plan.number(), recorder);
-        jobPublisher = new StreamPublisher(connection.jetStream(options), Streams.JOBS, plan.number(), recorder);
+        logPublisher = new StreamPublisher(connection.jetStream(loadOptions), Streams.LOG, plan.number(), recorder);
+        jobPublisher = new StreamPublisher(connection.jetStream(loadOptions), Streams.JOBS, plan.number(), recorder);
     }
 
     /**
@@ -107,6 +111,13 @@ public final class JetStreamWorkload {
         return workload;
     }
 
+    private JetStreamOptions optionsWith(Duration timeout) {
+        return JetStreamOptions.builder()
+                .domain(plan.isBehindLink() ? ClusterRequirements.JETSTREAM_DOMAIN : null)
+                .requestTimeout(timeout)
+                .build();
+    }
+
     private void startClients() throws InterruptedException {
         for (ConsumerPlan consumer : ConsumerPlan.PULL) {
             startReader(consumer);
@@ -114,7 +125,8 @@ public final class JetStreamWorkload {
         startReader(ConsumerPlan.pushTo(plan.number()));
         untilSuccess(this::subscribeOrdered);
         untilSuccess(() -> {
-            keyValue.watch(ConsumerPlan.watchOf(plan.number()), lastWatched::set);
+            new KeyValueClient(connection, options, plan.number(), recorder)
+                    .watch(ConsumerPlan.watchOf(plan.number()), lastWatched::set);
             return keyValue;
         });
         // The list of each process begins with the node of its number.
@@ -168,7 +180,7 @@ public final class JetStreamWorkload {
                         .pingInterval(Options.DEFAULT_PING_INTERVAL)
                         .build());
         int writer = ClientPlan.PROCESSES + plan.number() + index;
-        return untilSuccess(() -> new KeyValueClient(toOneNode, options, writer, recorder));
+        return untilSuccess(() -> new KeyValueClient(toOneNode, loadOptions, writer, recorder));
     }
 
     private void requestAll() {
