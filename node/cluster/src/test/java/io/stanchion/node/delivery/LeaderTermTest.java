@@ -87,6 +87,20 @@ class LeaderTermTest {
         assertThat(leader.counters.messagesOut()).isEqualTo(40);
     }
 
+    @Test
+    void shouldSleepIfTheOnlyChangedConsumerEndsBeforeItsReport() {
+        LeaderFixture leader = afterTheStartOfItsTerm();
+        List<MsgProto> received = leader.subscribe("inbox");
+        leader.store(1, "", "m");
+        leader.perform(LeaderFixture.subscribed(1, "inbox", 1));
+        assertThat(received).hasSize(1);
+
+        leader.perform(new Effect.MemberLeft(1, false));
+        leader.pass(100 * MILLI);
+
+        assertThat(leader.term.deliveries().reports().next()).isGreaterThan(leader.now());
+    }
+
     private static LeaderFixture afterTheStartOfItsTerm() {
         LeaderFixture leader = new LeaderFixture();
         leader.store(1, "", "a");
