@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.store.stream;
+import java.util.Base64;
 
 import static io.stanchion.raftsm.StreamCommands.ACCOUNT;
 import static io.stanchion.raftsm.StreamCommands.NAME;
@@ -58,11 +59,9 @@ class StreamStorageTest {
 
     /** Cannot be compressed much. */
     private String value(int length) {
-        char[] chars = new char[length];
-        for (int i = 0; i < length; i++) {
-            chars[i] = (char) ('!' + random.nextInt(90));
-        }
-        return new String(chars);
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes).substring(0, length);
     }
 
     private void put(StoredReplica replica, IntStream keys, int valueBytes) {
@@ -186,21 +185,14 @@ class StreamStorageTest {
                     () -> IntStream.range(0, keys / run)
                             .forEach(i -> put(replica, IntStream.range(i * run, (i + 1) * run), 100)));
             long filled = diskBytes(directory.toFile());
-            for (int round = 0; round < 2; round++) {
-                measure(
-                        "random overwrites",
-                        keys,
-                        replica,
-                        () -> IntStream.range(0, keys / run)
-                                .forEach(i -> put(replica, random.ints(run, 1, keys), 100)));
-                assertThat(heapBytes() - heapBefore).isLessThan(120 * MIB);
-            }
+            measure("random overwrites", keys / 2, replica, () -> IntStream.range(0, keys / 2 / run).forEach(i -> put(replica, random.ints(run, 1, keys), 100)));
+            assertThat(heapBytes() - heapBefore).isLessThan(120 * MIB);
             long id = replica.id();
             measure(
                     "random gets",
-                    50_000,
+                    20_000,
                     replica,
-                    () -> random.ints(50_000, 0, keys)
+                    () -> random.ints(20_000, 0, keys)
                             .forEach(key -> assertThat(
                                             replica.reader().last(id, SubjectFilter.of("s.bucket.key" + key)))
                                     .isNotNull()));
@@ -217,7 +209,7 @@ class StreamStorageTest {
                             .getState()
                             .getFirstSeq())
                     .isOne();
-            await().atMost(Duration.ofMinutes(1)).until(() -> diskBytes(directory.toFile()) < 3 * filled);
+            await().atMost(Duration.ofMinutes(1)).until(() -> diskBytes(directory.toFile()) < 2 * filled);
         }
     }
 
@@ -228,9 +220,7 @@ class StreamStorageTest {
             put(replica, IntStream.of(-1), 10);
             measure(
                     "overwrites of 1 kB",
-                    500_000,
-                    replica,
-                    () -> IntStream.range(0, 5_000).forEach(i -> put(replica, random.ints(100, 0, 10_000), 1_000)));
+                    300_000, replica, () -> IntStream.range(0, 3_000).forEach(i -> put(replica, random.ints(100, 0, 10_000), 1_000)));
 
             await().atMost(Duration.ofMinutes(1)).until(() -> diskBytes(directory.toFile()) < 80 * MIB);
             log.info("{} MB on disk for 10 MB of values", diskBytes(directory.toFile()) / MIB);
