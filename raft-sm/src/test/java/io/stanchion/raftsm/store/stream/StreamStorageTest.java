@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.store.stream;
-import java.util.Base64;
 
 import static io.stanchion.raftsm.StreamCommands.ACCOUNT;
 import static io.stanchion.raftsm.StreamCommands.NAME;
@@ -27,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -185,7 +185,12 @@ class StreamStorageTest {
                     () -> IntStream.range(0, keys / run)
                             .forEach(i -> put(replica, IntStream.range(i * run, (i + 1) * run), 100)));
             long filled = diskBytes(directory.toFile());
-            measure("random overwrites", keys / 2, replica, () -> IntStream.range(0, keys / 2 / run).forEach(i -> put(replica, random.ints(run, 1, keys), 100)));
+            measure(
+                    "random overwrites",
+                    keys / 2,
+                    replica,
+                    () -> IntStream.range(0, keys / 2 / run)
+                            .forEach(i -> put(replica, random.ints(run, 1, keys), 100)));
             assertThat(heapBytes() - heapBefore).isLessThan(120 * MIB);
             long id = replica.id();
             measure(
@@ -220,7 +225,9 @@ class StreamStorageTest {
             put(replica, IntStream.of(-1), 10);
             measure(
                     "overwrites of 1 kB",
-                    300_000, replica, () -> IntStream.range(0, 3_000).forEach(i -> put(replica, random.ints(100, 0, 10_000), 1_000)));
+                    300_000,
+                    replica,
+                    () -> IntStream.range(0, 3_000).forEach(i -> put(replica, random.ints(100, 0, 10_000), 1_000)));
 
             await().atMost(Duration.ofMinutes(1)).until(() -> diskBytes(directory.toFile()) < 80 * MIB);
             log.info("{} MB on disk for 10 MB of values", diskBytes(directory.toFile()) / MIB);
