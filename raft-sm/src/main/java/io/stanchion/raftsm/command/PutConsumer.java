@@ -40,7 +40,7 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
         ConsumerRules rules = new ConsumerRules(stream, state.settings().jetStream(), members.all());
         ConsumerConfig config = rules.withDefaults(proto.getConfig());
         JetStreamMember known = members.get(proto.getName());
-        if (known != null && known.config().equals(config)) {
+        if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
             return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
@@ -69,6 +69,13 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
             members.update(known, wanted, out);
         }
         return Outcome.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
+    }
+
+    /** nats-server compares before it fills in the default threshold of an ephemeral, so it never finds such a request equal. Clients rely on that. */
+    private boolean isCreationOfPlainEphemeral() {
+        return proto.getAction() == PutConsumerProto.Action.CREATE
+                && proto.getConfig().getDurableName().isEmpty()
+                && proto.getConfig().getInactiveThresholdNanos() == 0;
     }
 
     private @Nullable ApiError checkNew(ConsumerRules rules, ConsumerConfig config) {

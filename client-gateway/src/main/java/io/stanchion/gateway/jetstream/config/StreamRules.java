@@ -49,6 +49,7 @@ public final class StreamRules {
     public StreamConfig forCreate(String name, StreamConfig.Builder config) throws ApiException {
         checkName(name, config);
         invalidIf(config.getSealed(), "stream configuration for create can not be sealed");
+        invalidIf(config.getMirrorDirect() && !config.hasMirror(), "stream has no mirror but does have mirror direct");
         return complete(config);
     }
 
@@ -156,7 +157,6 @@ public final class StreamRules {
                     "discard new per subject requires discard new policy to be set");
             invalidIf(config.getMaxMsgsPerSubject() < 0, "discard new per subject requires max msgs per subject > 0");
         }
-        invalidIf(config.getMirrorDirect() && !config.hasMirror(), "stream has no mirror but does have mirror direct");
     }
 
     private void completeSubjects(StreamConfig.Builder config) throws ApiException {

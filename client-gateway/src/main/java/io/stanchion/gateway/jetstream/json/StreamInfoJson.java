@@ -17,7 +17,7 @@ public record StreamInfoJson(
         String created,
         State state,
         String domain,
-        ClusterJson cluster,
+        @Nullable ClusterJson cluster,
         @Nullable Source mirror,
         List<Source> sources,
         String ts) {
@@ -73,13 +73,13 @@ public record StreamInfoJson(
         }
     }
 
-    public static StreamInfoJson of(StreamInfo info, ClusterInfo cluster, String domain) {
+    public static StreamInfoJson of(StreamInfo info, @Nullable ClusterInfo cluster, String domain) {
         return new StreamInfoJson(
                 StreamConfigJson.of(info.getConfig()),
                 Times.format(info.getCreatedNanos()),
                 State.of(info.getState()),
                 domain,
-                ClusterJson.of(cluster),
+                cluster == null ? null : ClusterJson.of(cluster),
                 info.hasMirror() ? Source.of(info.getMirror()) : null,
                 info.getSourcesList().stream().map(Source::of).toList(),
                 Times.now());

@@ -63,6 +63,14 @@ class JetStreamConsumersIT {
                 .fails(500, 10012, "ack policy can not be updated");
     }
 
+    @JetStreamCheck(41)
+    void shouldNotCreateAnEphemeralWithTheDefaultThresholdTwice(JetStreamClient js) throws IOException {
+        js.createStream();
+        js.subscribe("d.1"); // keeps the ephemeral alive
+        create(js, "CREATE.S.E", "create", PUSH).succeeds();
+        create(js, "CREATE.S.E", "create", PUSH).fails(400, 10148);
+    }
+
     @JetStreamCheck(42)
     void shouldRefuseAConsumerOfAnotherOrAMissingStream(JetStreamClient js) throws IOException {
         js.putConsumer("C").fails(404, 10059);

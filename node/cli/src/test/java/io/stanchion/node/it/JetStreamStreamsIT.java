@@ -125,6 +125,7 @@ class JetStreamStreamsIT {
         js.createStream();
         js.updateStream("'storage':'memory'").fails(500, 10052);
         js.updateStream("'retention':'workqueue'").fails(500, 10052);
+        js.updateStream("'mirror_direct':true").succeeds(); // refused only at creation
         js.updateStream("'description':'new'")
                 .has("'type':'" + TYPE + "stream_update_response','config':{'description':'new'}");
     }
