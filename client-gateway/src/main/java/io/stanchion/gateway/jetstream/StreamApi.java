@@ -10,6 +10,7 @@ import io.stanchion.gateway.jetstream.json.StreamConfigJson;
 import io.stanchion.gateway.jetstream.json.StreamInfoJson;
 import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -77,14 +78,18 @@ final class StreamApi {
                         .build());
     }
 
+    /** As in nats-server, a single node reports no cluster in these replies. */
     private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
         StreamInfo info = StreamInfo.newBuilder()
                 .setConfig(config)
                 .setCreatedNanos(reply.getCreatedNanos())
                 .setState(reply.getState())
                 .build();
+        ClusterInfo cluster = call.context().service().cluster().get();
         return StreamInfoJson.of(
-                info, call.context().service().cluster().get(), call.context().domain());
+                info,
+                cluster.getReplicasCount() == 0 ? null : cluster,
+                call.context().domain());
     }
 
     static void info(ApiCall call) throws ApiException {

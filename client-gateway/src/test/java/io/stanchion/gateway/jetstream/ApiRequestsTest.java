@@ -41,7 +41,7 @@ class ApiRequestsTest {
                                 + "'deny_purge':false,'allow_rollup_hdrs':false,'consumer_limits':{},'metadata':{'a':'1','b':''}},"
                                 + "'created':'1970-01-01T00:00:01.500Z','state':{'messages':0,'bytes':0,'first_seq':0,"
                                 + "'first_ts':'0001-01-01T00:00:00Z','last_seq':0,'last_ts':'0001-01-01T00:00:00Z','consumer_count':0},"
-                                + "'domain':'hub','cluster':{'leader':'n1'},'ts':'','did_create':true}");
+                                + "'domain':'hub','ts':'','did_create':true}");
         assertThat(js.resources.takenBytes()).isZero();
     }
 
