@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.stanchion.proto.command.Batch;
+import io.stanchion.raftsm.command.batch.BatchApplier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -40,6 +41,15 @@ final class Proposal {
     /** The batch as the gateway sent it. */
     Batch batch() throws InvalidProtocolBufferException {
         return parse(UnsafeByteOperations.unsafeWrap(entry, 0, timeAt));
+    }
+
+    /** Why the batch must not enter the log; empty if it may. */
+    String check() {
+        try {
+            return BatchApplier.check(batch());
+        } catch (InvalidProtocolBufferException e) {
+            return "not a batch: " + e.getMessage();
+        }
     }
 
     void stamp(long timeNanos) {

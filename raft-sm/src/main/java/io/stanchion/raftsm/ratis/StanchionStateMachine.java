@@ -1,9 +1,7 @@
 package io.stanchion.raftsm.ratis;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.raftsm.cipher.DecryptionException;
-import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.Sessions;
 import io.stanchion.raftsm.model.row.Digest;
@@ -174,12 +172,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         Proposal proposal = new Proposal(request.getMessage().getContent(), cipher);
-        String problem;
-        try {
-            problem = BatchApplier.check(proposal.batch());
-        } catch (InvalidProtocolBufferException e) {
-            problem = "not a batch: " + e.getMessage();
-        }
+        String problem = proposal.check();
         if (!problem.isEmpty()) {
             throw new StateMachineException(problem, false);
         }
