@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * @param settings lines for the {@code streaming} block of each node's configuration
  */
 public record ClusterRequirements(int nodes, Set<Part> parts, List<String> settings) {
+    /** Clients behind a link reach the JetStream of the nodes by this domain. */
+    public static final String JETSTREAM_DOMAIN = "chaos";
+
     /** Three processes on loopback. */
     public static final ClusterRequirements PLAIN = of();
 
@@ -45,6 +48,8 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         LIBC,
         /** The nodes are a fault-tolerance group on one data directory, and not a Raft cluster. */
         SHARED_STORE,
+        /** The nodes serve JetStream. */
+        JETSTREAM,
         /** The clients connect to a real nats-server, which is a leaf node of the cluster. */
         HUB,
         /** The clients connect to a real nats-server, of which each node is a leaf node. */
@@ -59,7 +64,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
                 case NETWORKS -> NodeNetworks.skipReason();
                 case LOSSY_LINKS -> LossyLinks.skipReason();
                 case DISKS -> NodeDisks.skipReason();
-                case SHARED_STORE -> Optional.empty();
+                case SHARED_STORE, JETSTREAM -> Optional.empty();
                 case LIBC -> LibcInterposer.skipReason();
                 case HUB, SPOKE, SUPER_CLUSTER, ROUTE -> LinkedServer.skipReason();
             };
@@ -82,6 +87,16 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         return new ClusterRequirements(size, parts, settings);
     }
 
+    /** With JetStream, unless the nodes have routes to a nats-server: they refuse that combination. */
+    public ClusterRequirements andJetStreamIfPossible() {
+        if (has(Part.ROUTE)) {
+            return this;
+        }
+        Set<Part> wanted = EnumSet.of(Part.JETSTREAM);
+        wanted.addAll(parts);
+        return new ClusterRequirements(nodes, wanted, settings);
+    }
+
     /** With these settings after its own. */
     public ClusterRequirements andSettings(String... lines) {
         return new ClusterRequirements(
@@ -96,7 +111,7 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         return parts.stream().map(LINK_KINDS::get).filter(Objects::nonNull).findFirst();
     }
 
-    boolean has(Part part) {
+    public boolean has(Part part) {
         return parts.contains(part);
     }
 
