@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.SettingsProto;
+import io.stanchion.raftsm.effect.Effect.MessageExpiresAt;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,25 @@ class TermProposalsTest {
         leader.perform(new MessagesExpire());
         for (int i = 0; i < 3; i++) {
             leader.pass(10 * SECOND);
+            assertThat(leader.takeProposed()).hasSize(1).allMatch(CommandProto::hasTick);
+            leader.answer();
+        }
+    }
+
+    @Test
+    void shouldTickEarlyForAnExpiringMessageButAtMostFourTimesASecond() {
+        LeaderFixture leader = new LeaderFixture();
+        leader.pass(SECOND);
+        leader.answer();
+        leader.answer();
+        leader.takeProposed();
+        leader.perform(new MessagesExpire());
+
+        for (int i = 0; i < 2; i++) {
+            leader.perform(new MessageExpiresAt(0));
+            leader.pass(250 * MILLI - 1);
+            assertThat(leader.takeProposed()).isEmpty();
+            leader.pass(1);
             assertThat(leader.takeProposed()).hasSize(1).allMatch(CommandProto::hasTick);
             leader.answer();
         }
