@@ -4,6 +4,7 @@ import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.Publishes.Publish;
 import io.stanchion.chaos.history.Action;
+import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.DeliveryPath;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +61,9 @@ record Verdict(RoundSettings settings, RoundTotals totals, List<ReportedFinding>
                         .toList(),
                 input.history()
                         .select(event -> event.action() == Action.DELIVER && event.flagged())
+                        .count(),
+                input.history()
+                        .select(event -> event.action().isJetStream() && event.phase() == Phase.OK)
                         .count(),
                 Pauses.of(input.history()),
                 findings.stream().map(Finding::checker).toList());
