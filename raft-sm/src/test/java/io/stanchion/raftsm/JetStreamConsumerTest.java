@@ -137,6 +137,15 @@ final class JetStreamConsumerTest {
     }
 
     @Test
+    void shouldEndAStalledNoWaitRequestWithMessagesInsteadOfSendingAHeartbeat() {
+        create(explicit().setMaxAckPending(1));
+        pull("a", batch(9).setNoWait(true).setExpiresNanos(500 * MILLIS).setIdleHeartbeatNanos(200 * MILLIS));
+
+        assertThat(after(100)).containsExactly("a 1 x1 #1 +4");
+        assertThat(after(100)).containsExactly("a 404 No Messages");
+    }
+
+    @Test
     void shouldStartWithTheLastMatchAtItsCreation() {
         create(explicit().setDeliverPolicy(DeliverPolicy.DELIVER_LAST).setFilterSubject("s.b"));
         publish("s.b");

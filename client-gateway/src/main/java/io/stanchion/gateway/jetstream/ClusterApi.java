@@ -25,8 +25,8 @@ final class ClusterApi {
         ApiContext context = call.context();
         call.query(Query.newBuilder().setAccountInfo(AccountQuery.getDefaultInstance()), reply -> {
             ApiCounters counters = context.counters();
-            AccountInfoJson.Api api =
-                    new AccountInfoJson.Api(Headers.API_LEVEL, counters.requests(), counters.errors());
+            long others = counters.requests() - 1; // nats-server counts a request when it has answered it
+            AccountInfoJson.Api api = new AccountInfoJson.Api(Headers.API_LEVEL, others, counters.errors());
             call.respond(AccountInfoJson.of(reply.getAccount(), limitsOf(context.service()), context.domain(), api));
         });
     }

@@ -5,7 +5,6 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.jetstream.config.Names;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.FlatJson;
 import io.stanchion.gateway.jetstream.json.Times;
@@ -70,9 +69,12 @@ final class DirectGets {
         if (subject.isEmpty()) {
             return selection;
         }
-        ApiException.refuseIf(!selection.isEmpty() || !Names.isPattern(subject), JetStreamError.BAD_REQUEST);
+        ApiException.refuseIf(!selection.isEmpty(), JetStreamError.BAD_REQUEST);
         return new MessageSelection(
-                MessageQuery.newBuilder().setLastBySubject(subject).build(), selection.withHeaders());
+                MessageQuery.newBuilder()
+                        .setLastBySubject(MessageSelection.patternOf(subject))
+                        .build(),
+                selection.withHeaders());
     }
 
     private static String statusOf(ApiError error) {

@@ -18,8 +18,8 @@ record MessageSelection(MessageQuery query, boolean withHeaders) {
         request.refuseUnsupported(OF_BATCHES);
         MessageQuery.Builder query = MessageQuery.newBuilder()
                 .setSeq(request.unsigned("seq"))
-                .setLastBySubject(Names.filterOf(request, "last_by_subj"))
-                .setNextBySubject(Names.filterOf(request, "next_by_subj"));
+                .setLastBySubject(patternOf(request.text("last_by_subj")))
+                .setNextBySubject(patternOf(request.text("next_by_subj")));
         String start = request.text("start_time");
         if (!start.isEmpty()) {
             query.setStartTimeNanos(Times.parse("start_time", start));
@@ -31,6 +31,12 @@ record MessageSelection(MessageQuery query, boolean withHeaders) {
                                 && (hasStart || !query.getNextBySubject().isEmpty())),
                 JetStreamError.BAD_REQUEST);
         return new MessageSelection(query.build(), !request.flag("no_hdr"));
+    }
+
+    /** No message has a malformed subject. Clients build such a subject from an empty key, and expect "not found". */
+    static String patternOf(String subject) throws ApiException {
+        ApiException.refuseIf(!subject.isEmpty() && !Names.isPattern(subject), JetStreamError.NO_MESSAGE_FOUND);
+        return subject;
     }
 
     boolean isEmpty() {

@@ -38,8 +38,8 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
         }
         JetStreamMembers members = JetStreamMembers.of(state, stream);
         ConsumerRules rules = new ConsumerRules(stream, state.settings().jetStream(), members.all());
-        ConsumerConfig config = rules.withDefaults(proto.getConfig());
         JetStreamMember known = members.get(proto.getName());
+        ConsumerConfig config = rules.withDefaults(wantedFor(known));
         if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
             return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
         }
@@ -69,6 +69,18 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
             members.update(known, wanted, out);
         }
         return Outcome.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
+    }
+
+    /** A durable stays durable when an update leaves out the durable name, as some clients do. */
+    private ConsumerConfig wantedFor(@Nullable JetStreamMember known) {
+        ConsumerConfig config = proto.getConfig();
+        return known != null
+                        && proto.getAction() == PutConsumerProto.Action.UPDATE
+                        && config.getDurableName().isEmpty()
+                ? config.toBuilder()
+                        .setDurableName(known.config().getDurableName())
+                        .build()
+                : config;
     }
 
     /** nats-server compares before it fills in the default threshold of an ephemeral, so it never finds such a request equal. Clients rely on that. */

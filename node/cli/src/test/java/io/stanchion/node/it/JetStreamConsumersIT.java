@@ -71,6 +71,13 @@ class JetStreamConsumersIT {
         create(js, "CREATE.S.E", "create", PUSH).fails(400, 10148);
     }
 
+    @JetStreamCheck(41)
+    void shouldUpdateADurableWhoseDurableNameIsLeftOut(JetStreamClient js) throws IOException {
+        js.createStream();
+        js.createConsumer();
+        create(js, "CREATE.S.C", "update", EXPLICIT + ",'max_deliver':2").has("'config':{'max_deliver':2}");
+    }
+
     @JetStreamCheck(42)
     void shouldRefuseAConsumerOfAnotherOrAMissingStream(JetStreamClient js) throws IOException {
         js.putConsumer("C").fails(404, 10059);

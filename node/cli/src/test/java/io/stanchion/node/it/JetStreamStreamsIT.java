@@ -238,6 +238,7 @@ class JetStreamStreamsIT {
         js.createStreamOfFive();
         js.api("STREAM.MSG.GET.S", "'last_by_subj':'s.*'").has("'message':{'seq':5}");
         js.api("STREAM.MSG.GET.S", "'last_by_subj':'s.b'").has("'message':{'seq':4}");
+        js.api("STREAM.MSG.GET.S", "'last_by_subj':'s.'").fails(404, 10037);
         js.api("STREAM.MSG.GET.S", "'next_by_subj':'s.b','seq':3").has("'message':{'seq':4}");
     }
 

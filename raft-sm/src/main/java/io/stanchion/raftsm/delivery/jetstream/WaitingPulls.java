@@ -223,6 +223,9 @@ final class WaitingPulls implements Receivers {
             Destination.Reach reach = reach(pull);
             if (endIfOver(pull, reach, nowNanos)) {
                 continue;
+            } else if (nowNanos >= pull.heartbeatNanos && pull.request.getNoWait() && pull.hasMessages) {
+                end(pull, Status.NO_MESSAGES); // stalled by max_ack_pending; nats-server ends it here, too
+                continue;
             }
             pulls.add(pull);
             if (nowNanos >= pull.heartbeatNanos) {
