@@ -38,9 +38,9 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
         }
         JetStreamMembers members = JetStreamMembers.of(state, stream);
         ConsumerRules rules = new ConsumerRules(stream, state.settings().jetStream(), members.all());
-        ConsumerConfig config = rules.withDefaults(proto.getConfig());
         JetStreamMember known = members.get(proto.getName());
-        if (known != null && known.config().equals(config)) {
+        ConsumerConfig config = rules.withDefaults(wantedFor(known));
+        if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
             return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
@@ -69,6 +69,25 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
             members.update(known, wanted, out);
         }
         return Outcome.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
+    }
+
+    /** A durable stays durable when an update leaves out the durable name, as some clients do. */
+    private ConsumerConfig wantedFor(@Nullable JetStreamMember known) {
+        ConsumerConfig config = proto.getConfig();
+        return known != null
+                        && proto.getAction() == PutConsumerProto.Action.UPDATE
+                        && config.getDurableName().isEmpty()
+                ? config.toBuilder()
+                        .setDurableName(known.config().getDurableName())
+                        .build()
+                : config;
+    }
+
+    /** nats-server compares before it fills in the default threshold of an ephemeral, so it never finds such a request equal. Clients rely on that. */
+    private boolean isCreationOfPlainEphemeral() {
+        return proto.getAction() == PutConsumerProto.Action.CREATE
+                && proto.getConfig().getDurableName().isEmpty()
+                && proto.getConfig().getInactiveThresholdNanos() == 0;
     }
 
     private @Nullable ApiError checkNew(ConsumerRules rules, ConsumerConfig config) {

@@ -125,6 +125,7 @@ class JetStreamStreamsIT {
         js.createStream();
         js.updateStream("'storage':'memory'").fails(500, 10052);
         js.updateStream("'retention':'workqueue'").fails(500, 10052);
+        js.updateStream("'mirror_direct':true").succeeds(); // refused only at creation
         js.updateStream("'description':'new'")
                 .has("'type':'" + TYPE + "stream_update_response','config':{'description':'new'}");
     }
@@ -237,6 +238,7 @@ class JetStreamStreamsIT {
         js.createStreamOfFive();
         js.api("STREAM.MSG.GET.S", "'last_by_subj':'s.*'").has("'message':{'seq':5}");
         js.api("STREAM.MSG.GET.S", "'last_by_subj':'s.b'").has("'message':{'seq':4}");
+        js.api("STREAM.MSG.GET.S", "'last_by_subj':'s.'").fails(404, 10037);
         js.api("STREAM.MSG.GET.S", "'next_by_subj':'s.b','seq':3").has("'message':{'seq':4}");
     }
 
