@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class CatchUp {
     private static final long UNKNOWN = -1;
+    private static final String NO_TARGET = "replica does not know yet how much there is to apply";
 
     private final AtomicLong target = new AtomicLong(UNKNOWN);
     private volatile boolean done;
@@ -16,19 +17,26 @@ final class CatchUp {
     /**
      * Why the replica has not caught up yet, in a few words; empty if it has.
      *
+     * <p>The commit index of a new leader is only a lower bound until it has committed an entry of its own term. After a restart of all nodes, it can
+     * be far too low. So the replica must also have applied an entry of that term.
+     *
      * @param leaderCommit index up to which the leader has committed, if this node has heard of it
+     * @param isTermApplied whether the last applied entry is of the leader's term
      */
-    String lacks(OptionalLong leaderCommit, long applied) {
+    String lacks(OptionalLong leaderCommit, long applied, boolean isTermApplied) {
         if (done) {
             return "";
         }
         if (leaderCommit.isEmpty()) {
-            return "replica does not know yet how much there is to apply";
+            return NO_TARGET;
         }
         target.compareAndSet(UNKNOWN, leaderCommit.getAsLong());
         long missing = target.get() - applied;
-        done = missing <= 0;
-        return done ? "" : behindBy(missing);
+        if (missing > 0) {
+            return behindBy(missing);
+        }
+        done = isTermApplied;
+        return isTermApplied ? "" : NO_TARGET;
     }
 
     static String behindBy(long entries) {

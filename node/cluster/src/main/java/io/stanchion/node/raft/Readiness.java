@@ -34,7 +34,11 @@ final class Readiness {
         if (running.getInfo().isLeader() && !running.getInfo().isLeaderReady()) {
             return behind > 0 ? CatchUp.behindBy(behind) : "leader is not ready";
         }
-        String lacking = catchUp.lacks(commitOf(running, RaftIds.nodeId(leader)), appliedIndex.getAsLong());
+        boolean isTermApplied =
+                running.getStateMachine().getLastAppliedTermIndex().getTerm()
+                        == running.getInfo().getCurrentTerm();
+        String lacking =
+                catchUp.lacks(commitOf(running, RaftIds.nodeId(leader)), appliedIndex.getAsLong(), isTermApplied);
         if (!lacking.isEmpty()) {
             return lacking;
         }
