@@ -18,6 +18,7 @@ public final class JetStreamCheckers {
             new OrderedConsumers(),
             new Watches(),
             new Linearizability(),
+            new NoResponders(),
             new Progress(),
             new AckPause("jetstream-pause", Action.STREAM_PUBLISH, "JetStream publish was acknowledged"),
             new AckPause("jetstream-pause", Action.KV_GET, "get was answered"));

@@ -125,9 +125,9 @@ public final class JetStreamWorkload {
         startReader(ConsumerPlan.pushTo(plan.number()));
         untilSuccess(this::subscribeOrdered);
         untilSuccess(() -> {
-            new KeyValueClient(connection, options, plan.number(), recorder)
-                    .watch(ConsumerPlan.watchOf(plan.number()), lastWatched::set);
-            return keyValue;
+            KeyValueClient watcher = new KeyValueClient(connection, options, plan.number(), recorder);
+            watcher.watch(ConsumerPlan.watchOf(plan.number()), lastWatched::set);
+            return watcher;
         });
         // The list of each process begins with the node of its number.
         for (int i = 0; plan.number() + i < plan.urls().size(); i += ClientPlan.PROCESSES) {
@@ -229,9 +229,11 @@ public final class JetStreamWorkload {
     }
 
     private boolean tryDrain() {
+        logPublisher.publishWithId();
         long sequence = logPublisher.publishWithoutId();
         long revision = keyValue.put(anyKey());
-        return keyValue.get(anyKey())
+        return logPublisher.repeatConfirmed(random)
+                && keyValue.get(anyKey())
                 && sequence > 0
                 && revision > 0
                 && Await.tryUntil(

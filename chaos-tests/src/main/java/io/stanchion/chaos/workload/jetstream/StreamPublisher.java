@@ -56,10 +56,18 @@ final class StreamPublisher {
         Long number = unconfirmed.poll();
         if (number != null) {
             publishWithId(number);
-        } else if (!confirmed.isEmpty()) {
-            number = confirmed.get(random.nextInt(confirmed.size()));
-            publish(number, idOf(number));
+        } else {
+            repeatConfirmed(random);
         }
+    }
+
+    /** Sends a message again that has got a PubAck. Returns whether it has got another one. */
+    boolean repeatConfirmed(Random random) {
+        if (confirmed.isEmpty()) {
+            return false;
+        }
+        long number = confirmed.get(random.nextInt(confirmed.size()));
+        return publish(number, idOf(number)) > 0;
     }
 
     private void publishWithId(long number) {

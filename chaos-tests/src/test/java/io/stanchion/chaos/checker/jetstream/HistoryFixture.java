@@ -111,6 +111,10 @@ final class HistoryFixture {
                 .atSequence(revision));
     }
 
+    void fault(double at) {
+        events.add(event(at, Phase.INFO, Action.FAULT, 0));
+    }
+
     void drain(double at) {
         request(at, at + 0.1, Action.DRAIN, UnaryOperator.identity(), Phase.OK, UnaryOperator.identity());
     }

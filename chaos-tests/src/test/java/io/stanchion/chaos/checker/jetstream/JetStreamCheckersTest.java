@@ -86,6 +86,17 @@ class JetStreamCheckersTest {
     }
 
     @Test
+    void shouldFindNoRespondersAfterTheFirstFaultUnlessALinkMayBeDown() {
+        round.publish(0, 0.1, LOG, 7, Phase.INFO, Event.NONE, "503 No Responders");
+        round.fault(7.5);
+        round.publish(8, 8.1, LOG, 8, Phase.INFO, Event.NONE, "503 No Responders");
+
+        assertFound(new NoResponders(), "did not listen");
+        round.guarantee = Guarantee.BEHIND_LINK;
+        assertThat(round.checkedBy(new NoResponders())).isEmpty();
+    }
+
+    @Test
     void shouldFindTheLossOfTheLastMessageOnOneNode() {
         round.logOfB.remove(MESSAGES - 1);
 
