@@ -17,8 +17,15 @@ public final class OutgoingMessage {
     private static final ByteString NO_HEADERS = ByteString.copyFromUtf8("NATS/1.0\r\n\r\n");
     private static final int CRLF_BYTES = 2;
 
+    private static final int DIGITS_MAX = 19;
+
     /** Five numbers with their dots. */
-    private static final int NUMBERS_BYTES_MAX = 5 * 20;
+    private static final int NUMBERS_BYTES_MAX = 5 * (1 + DIGITS_MAX);
+
+    /** Divides an int by ten. Small machines run without C2, and C1 does not replace a division by a multiplication. */
+    private static final long ONE_TENTH = 0xCCCCCCCDL;
+
+    private static final int ONE_TENTH_SHIFT = 35;
 
     private final String stream;
     private final int prefixLength;
@@ -80,13 +87,14 @@ public final class OutgoingMessage {
     private void append(long number) {
         ackSubject[ackSubjectLength++] = '.';
         int digits = 1;
-        for (long rest = number; rest >= 10; rest /= 10) {
+        for (long power = 10; digits < DIGITS_MAX && number >= power; power *= 10) {
             digits++;
         }
         long rest = number;
         for (int i = ackSubjectLength + digits - 1; i >= ackSubjectLength; i--) {
-            ackSubject[i] = (byte) ('0' + rest % 10);
-            rest /= 10;
+            long tenth = rest <= Integer.MAX_VALUE ? rest * ONE_TENTH >>> ONE_TENTH_SHIFT : rest / 10;
+            ackSubject[i] = (byte) ('0' + rest - 10 * tenth);
+            rest = tenth;
         }
         ackSubjectLength += digits;
     }

@@ -107,14 +107,16 @@ final class Outbox {
         return at + part.size();
     }
 
+    @SuppressWarnings("ReferenceEquality") // most messages have the very same destination as the one before
     void add(Destination destination, OutgoingMessage message) {
         LargeRecord large = message.large();
         if (large == null && message.size() <= SMALL_BYTES_MAX) {
-            if (buffer.owner != this || !destination.equals(buffer.destination)) {
+            if (buffer.owner != this
+                    || (destination != buffer.destination && !destination.equals(buffer.destination))) {
                 buffer.seal();
                 buffer.owner = this;
-                buffer.destination = destination;
             }
+            buffer.destination = destination;
             buffer.add(message);
             return;
         }
