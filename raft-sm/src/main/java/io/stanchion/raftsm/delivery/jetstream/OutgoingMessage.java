@@ -92,7 +92,7 @@ public final class OutgoingMessage {
         }
         long rest = number;
         for (int i = ackSubjectLength + digits - 1; i >= ackSubjectLength; i--) {
-            long tenth = rest <= Integer.MAX_VALUE ? rest * ONE_TENTH >>> ONE_TENTH_SHIFT : rest / 10;
+            long tenth = rest <= Integer.MAX_VALUE ? (rest * ONE_TENTH) >>> ONE_TENTH_SHIFT : rest / 10;
             ackSubject[i] = (byte) ('0' + rest - 10 * tenth);
             rest = tenth;
         }
