@@ -71,7 +71,27 @@ public final class StreamRecords {
                 record.substring(one.dataStart, one.dataStart + one.dataBytes));
     }
 
-    /** Returns the number of records in a run; -1 if one is malformed or has no subject. */
+    /**
+ * The fields 3 and 4 of a stored record, which are all that NATS Streaming may show. Accepts the same records as {@link #parse}.
+ * Allocates nothing if there are no other fields.
+ */
+public static ByteString withoutStreamFields(ByteString record) {
+int end = 0;
+while (end < record.size() && (record.byteAt(end) == REPLY_TAG || record.byteAt(end) == DATA_TAG)) {
+int length = 0;
+int shift = 0;
+byte b;
+do {
+b = ++end < record.size() ? record.byteAt(end) : 0;
+length |= (b & 0x7f) << shift;
+shift += 7;
+} while (b < 0);
+end += 1 + length;
+}
+return end < record.size() && record.byteAt(end) == SUBJECT_TAG ? record.substring(0, end) : record;
+}
+
+/** Returns the number of records in a run; -1 if one is malformed or has no subject. */
     public static int count(ByteString run) {
         StreamRecords walk = new StreamRecords(run);
         int count = 0;

@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.model.limits;
+import io.stanchion.proto.bridge.Exposure;
 
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.command.JetStreamAccountLimits;
@@ -12,10 +13,12 @@ public final class JetStreamLimits {
     public static final JetStreamLimits OFF = new JetStreamLimits(JetStreamSettings.getDefaultInstance());
 
     private final JetStreamSettings settings;
+private final Exposure exposure;
     private final Map<String, JetStreamAccountLimits> byAccount = new TreeMap<>();
 
     public JetStreamLimits(JetStreamSettings settings) {
         this.settings = settings;
+exposure = new Exposure(settings);
         settings.getAccountsList().forEach(limits -> byAccount.put(limits.getAccount(), limits));
     }
 
@@ -23,7 +26,11 @@ public final class JetStreamLimits {
         return settings;
     }
 
-    /** The limits of an account; {@link AccountLimits#UNLIMITED} if it has none of its own. */
+    public Exposure exposure() {
+return exposure;
+}
+
+/** The limits of an account; {@link AccountLimits#UNLIMITED} if it has none of its own. */
     public JetStreamAccountLimits of(String account) {
         return byAccount.getOrDefault(account, AccountLimits.UNLIMITED);
     }
