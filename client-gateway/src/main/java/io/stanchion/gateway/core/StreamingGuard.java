@@ -35,6 +35,16 @@ public interface StreamingGuard {
         }
 
         @Override
+public boolean mayPublish(Permissions user, String channel) {
+return user.areAll();
+}
+
+@Override
+public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
+return user.areAll();
+}
+
+@Override
         public @Nullable Subject exclusiveSubject() {
             return null;
         }
@@ -55,7 +65,13 @@ public interface StreamingGuard {
     /** Whether a user with these permissions may still read the channel of a delivery. If not, this call closes the subscription. */
     boolean allowsDelivery(Permissions permissions, Recipient recipient);
 
-    /** The subject of connect requests, if no other streaming server may answer there; null for a partition. */
+    /** Whether a user may publish to this channel. JetStream asks before it lets a user write to the stream of a channel. */
+boolean mayPublish(Permissions user, String channel);
+
+/** The same for reading, in this queue group; empty for none. */
+boolean maySubscribe(Permissions user, String channel, String queueGroup);
+
+/** The subject of connect requests, if no other streaming server may answer there; null for a partition. */
     @Nullable
     Subject exclusiveSubject();
 }

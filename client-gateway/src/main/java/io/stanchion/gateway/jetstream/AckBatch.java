@@ -1,4 +1,5 @@
 package io.stanchion.gateway.jetstream;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.EventLoopIteration;
@@ -42,6 +43,7 @@ final class AckBatch {
     private final String consumer;
     private final Login login;
     private final Charge charge;
+private final boolean isPermitted;
     private final ConsumerRequest.Builder request = ConsumerRequest.newBuilder();
     private final List<Answer> answers = new ArrayList<>();
     private long[] plain = new long[4];
@@ -56,6 +58,8 @@ final class AckBatch {
         this.consumer = consumer;
         this.login = sender.login();
         this.charge = context.newCharge(sender);
+this.isPermitted = context.channelAccess().mayConsume(sender.permissions(), stream, consumer);
+request.setRestrictedUser(ChannelAccess.restrictedUser(login, sender.permissions(), consumer));
     }
 
     /** The open batch of this thread. The caller adds one ack, and then calls {@link #sendAllSoon}. */
@@ -68,7 +72,7 @@ final class AckBatch {
             if (batch.context == context
                     && batch.consumer.equals(consumer)
                     && batch.stream.equals(stream)
-                    && batch.login.user().equals(login.user())
+                    && batch.login.equals(login)
                     && batch.plainCount + batch.request.getAcksCount() < ACKS_MAX) {
                 return batch;
             }
@@ -115,6 +119,10 @@ final class AckBatch {
     }
 
     private void send() {
+if (!isPermitted) {
+charge.release();
+return;
+}
         Arrays.sort(plain, 0, plainCount);
         int next = 0;
         while (next < plainCount) {

@@ -1,4 +1,5 @@
 package io.stanchion.gateway.jetstream;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
@@ -51,7 +52,11 @@ final class ApiCall {
     private final @Nullable ReplyAddress replyTo;
     private final Login login;
     private final Permissions permissions;
-    private final long source;
+    
+/** Unlike {@link #permissions}, none for a client of another account. */
+private final Permissions channelPermissions;
+
+private final long source;
     private final @Nullable LinkSender link;
     private final long linkEpoch;
     private final Charge charge;
@@ -71,7 +76,8 @@ final class ApiCall {
         this.replyTo = ReplyAddress.of(request);
         this.login = sender.login();
         this.permissions = SubjectAccess.permissionsOf(sender);
-        this.source = sender.source();
+        this.channelPermissions = sender.permissions();
+this.source = sender.source();
         this.link = Caller.linkOf(request);
         this.linkEpoch = link == null ? 0 : link.epoch();
         this.charge = service.newCharge(sender);
@@ -142,7 +148,16 @@ final class ApiCall {
         return permissions;
     }
 
-    long source() {
+    Permissions channelPermissions() {
+return channelPermissions;
+}
+
+/** See {@link ChannelAccess#restrictedUser}. */
+String restrictedUser(String consumer) {
+return ChannelAccess.restrictedUser(login, channelPermissions, consumer);
+}
+
+long source() {
         return source;
     }
 

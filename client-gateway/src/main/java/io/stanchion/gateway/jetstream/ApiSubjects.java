@@ -1,4 +1,6 @@
 package io.stanchion.gateway.jetstream;
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
@@ -105,7 +107,21 @@ final class ApiSubjects {
         return true;
     }
 
-    private static void handle(ApiCall call) throws ApiException {
+    /** {@code STREAM.LIST} shows the information about all streams, so it is no secret for one. */
+private static boolean isAllowedOnChannel(ApiCall call) {
+ChannelAccess access = call.context().service().channelAccess();
+Permissions user = call.channelPermissions();
+return switch (call.endpoint()) {
+case ACCOUNT_INFO, STREAM_NAMES, STREAM_LIST, STREAM_INFO -> true;
+case STREAM_CREATE -> true; // its configuration decides
+case MESSAGE_GET, CONSUMER_NAMES, CONSUMER_LIST -> access.mayRead(user, call.stream());
+case CONSUMER_CREATE, DURABLE_CREATE, CONSUMER_INFO, CONSUMER_DELETE -> access.mayConsume(user, call.stream(), call.consumer());
+default -> access.mayManage(user, call.stream());
+};
+}
+
+private static void handle(ApiCall call) throws ApiException {
+ApiException.refuseIf(!isAllowedOnChannel(call), JetStreamError.CHANNEL_NOT_PERMITTED);
         switch (call.endpoint()) {
             case ACCOUNT_INFO -> ClusterApi.accountInfo(call);
             case STREAM_STEP_DOWN, CONSUMER_STEP_DOWN -> ClusterApi.stepDown(call);

@@ -50,7 +50,9 @@ final class ConsumerApi {
         ConsumerConfig config = ConsumerRules.complete(
                 withSubjectNames(call, request.config.toProto()),
                 service.settings().get());
-        Recipient recipient = config.getDeliverSubject().isEmpty()
+        // Without a name in the subject, the body can have one.
+refuseIf(!service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()), JetStreamError.CHANNEL_NOT_PERMITTED);
+Recipient recipient = config.getDeliverSubject().isEmpty()
                 ? Recipient.ofJetStream(call.login(), false)
                 : SubjectAccess.recipient(call.login(), call.permissions(), Subject.of(config.getDeliverSubject()));
         put(
@@ -65,7 +67,7 @@ final class ConsumerApi {
                         .setConfig(config)
                         .setAction(actionOf(request.action))
                         .setRequester(recipient.toRequester())
-                        .setSource(call.source()));
+                        .setSource(call.source()).setRestrictedUser(call.restrictedUser(config.getName())));
     }
 
     /** Permissions are written against the name and the filter in the subject, so the body must not name others. */
@@ -157,8 +159,8 @@ final class ConsumerApi {
         DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder()
                 .setAccount(call.context().service().account())
                 .setStream(call.stream())
-                .setName(call.consumer());
-        call.append(CommandProto.newBuilder().setDeleteConsumer(delete), applied -> {
+                .setName(call.consumer()).setRestrictedUser(call.restrictedUser(call.consumer()));
+call.append(CommandProto.newBuilder().setDeleteConsumer(delete), applied -> {
             if (applied.getConsumer().hasError()) {
                 throw new ApiException(applied.getConsumer().getError());
             }

@@ -1,4 +1,5 @@
 package io.stanchion.gateway.jetstream;
+import io.stanchion.gateway.core.Sender;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
@@ -50,14 +51,20 @@ final class DirectGets {
             return;
         }
         int dot = path.indexOf('.');
+String stream = dot < 0 ? path : path.substring(0, dot);
+Sender sender = Objects.requireNonNull(request.sender());
+if (!context.channelAccess().mayRead(sender.permissions(), stream)) {
+responses.sendStatus(replyTo, Responses.CHANNEL_NOT_PERMITTED);
+return;
+}
         try {
             MessageSelection selection = select(Headers.smallBodyOf(request), dot < 0 ? "" : path.substring(dot + 1));
             if (selection.isEmpty()) {
                 responses.sendStatus(replyTo, "408 Empty Request");
                 return;
             }
-            Charge charge = context.newCharge(Objects.requireNonNull(request.sender()));
-            Get get = new Get(dot < 0 ? path : path.substring(0, dot), selection, request.subject(), replyTo, charge);
+            Charge charge = context.newCharge(sender);
+            Get get = new Get(stream, selection, request.subject(), replyTo, charge);
             AckBatch.sendAll();
             context.resources().publishers().afterSilentPublishes(request, () -> ask(get));
         } catch (ApiException e) {

@@ -1,4 +1,6 @@
 package io.stanchion.gateway.jetstream;
+import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Timers;
@@ -25,10 +27,14 @@ public record JetStreamContext(
         LeaderCalls leader,
         Timers timers,
         Supplier<JetStreamSettings> settings,
-        Supplier<ClusterInfo> cluster,
+        Supplier<ClusterInfo> cluster, ExposedChannels exposed,
         JetStreamResources resources) {
 
-    LeaderRequest.Builder newRequest(Login login) {
+    ChannelAccess channelAccess() {
+return new ChannelAccess(router, exposed);
+}
+
+LeaderRequest.Builder newRequest(Login login) {
         return LeaderRequest.newBuilder().setAccount(account).setUser(login.user());
     }
 

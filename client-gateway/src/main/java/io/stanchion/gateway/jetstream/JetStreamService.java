@@ -51,7 +51,7 @@ public final class JetStreamService implements AutoCloseable {
                 context.log(),
                 refusals,
                 responses,
-                context.resources().publishers());
+                context.resources().publishers(), context.channelAccess());
     }
 
     /** Tells the clients of an account without JetStream so, until the result is closed. */

@@ -1,4 +1,7 @@
 package io.stanchion.gateway.jetstream;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
+import java.util.Objects;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Message;
@@ -51,7 +54,12 @@ final class PullRequests {
     }
 
     void pull(Message request, ReplyAddress inbox, String stream, String consumer, byte[] body) {
-        PullRequest.Builder pull;
+        Sender sender = Objects.requireNonNull(request.sender());
+if (!context.channelAccess().mayConsume(sender.permissions(), stream, consumer)) {
+responses.sendStatus(inbox, Responses.CHANNEL_NOT_PERMITTED);
+return;
+}
+PullRequest.Builder pull;
         try {
             pull = read(body);
         } catch (ApiException e) {
@@ -67,7 +75,7 @@ final class PullRequests {
         LeaderRequest call = context.newRequest(inbox.recipient().login())
                 .setConsumer(ConsumerRequest.newBuilder()
                         .setStream(stream)
-                        .setConsumer(consumer)
+                        .setConsumer(consumer).setRestrictedUser(ChannelAccess.restrictedUser(sender.login(), sender.permissions(), consumer))
                         .setPull(pull))
                 .build();
         Subject subject = request.subject();

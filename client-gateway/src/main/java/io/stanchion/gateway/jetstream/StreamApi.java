@@ -1,4 +1,5 @@
 package io.stanchion.gateway.jetstream;
+import io.stanchion.proto.JetStreamError;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.jetstream.config.Names;
@@ -32,6 +33,7 @@ final class StreamApi {
 
     static void create(ApiCall call) throws ApiException {
         StreamConfig config = rules(call).forCreate(call.stream(), StreamConfigJson.read(call.body()));
+ApiException.refuseIf(!call.context().service().channelAccess().mayCreate(call.channelPermissions(), config), JetStreamError.CHANNEL_NOT_PERMITTED);
         call.append(
                 StreamCommand.newBuilder().setCreate(config),
                 reply -> call.afterCatalogUpdate(updated -> {

@@ -1,4 +1,5 @@
 package io.stanchion.gateway.stan;
+import io.stanchion.gateway.service.ExposedChannels;
 
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Message;
@@ -11,13 +12,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which channels and client IDs a user may use. Without channel permissions, the subjects of the requests decide, as in
  * nats-streaming-server. The state machine decides who owns a session.
+ *
+ * <p>A channel that JetStream shares is subject to some permissions of JetStream as well.
  */
 final class StanAuthorizer {
-    private final String publishes;
+    private static final Subject EVERYTHING = Subject.of(">");
+
+private final String publishes;
     private final Subject subscribes;
     private final DeadLetterOrigins deadLetters;
+private final ExposedChannels exposed;
 
-    StanAuthorizer(StanSubjects subjects, DeadLetterOrigins deadLetters) {
+    StanAuthorizer(StanSubjects subjects, DeadLetterOrigins deadLetters, ExposedChannels exposed) {
+this.exposed = exposed;
         this.publishes = subjects.publishes() + ".";
         this.subscribes = Subject.of(subjects.subscribes());
         this.deadLetters = deadLetters;
@@ -39,15 +46,51 @@ final class StanAuthorizer {
 
     /** @param channel from the payload, which need not be the channel in the subject of the request */
     boolean mayPublish(Permissions user, String channel) {
+return user.areAll() || (mayPublishInStreaming(user, channel) && mayPublishInJetStream(user, channel));
+}
+
+private boolean mayPublishInJetStream(Permissions user, String channel) {
+if (!exposed.isExposed(channel)) {
+return true;
+}
+Subject subject = Subject.of(channel);
+return exposed.viewedStream(channel) == null ? !deniesByName(user.publish(), subject) : user.publish().permits(subject);
+}
+
+private boolean mayPublishInStreaming(Permissions user, String channel) {
         ChannelPermissions channels = user.channels();
         if (channels == null) {
-            return user.areAll() || user.publish().permits(Subject.of(publishes + channel));
+            return user.publish().permits(Subject.of(publishes + channel));
         }
         return authorize(channels.publish(), channel, null);
     }
 
     /** @param queueGroup empty for none */
     boolean maySubscribe(Permissions user, String channel, String queueGroup) {
+return user.areAll() || (maySubscribeInStreaming(user, channel, queueGroup) && mayReadInJetStream(user, channel));
+}
+
+/** An exposed channel stores the messages of its subject. A subscription to a view is like a consumer with that filter. */
+private boolean mayReadInJetStream(Permissions user, String channel) {
+if (!exposed.isExposed(channel)) {
+return true;
+}
+String stream = exposed.viewedStream(channel);
+return !deniesByName(user.subscribe(), Subject.of(channel))
+ && (stream == null || user.publish().permits(Subject.of("$JS.API.CONSUMER.CREATE." + stream + ".*." + channel)));
+}
+
+/** A denial of all subjects only says that the user has no use for plain NATS. */
+private static boolean deniesByName(SubjectRules rules, Subject subject) {
+for (SubjectRules.Entry entry : rules.deny()) {
+if (!entry.pattern().equals(EVERYTHING) && entry.pattern().matches(subject)) {
+return true;
+}
+}
+return false;
+}
+
+private boolean maySubscribeInStreaming(Permissions user, String channel, String queueGroup) {
         ChannelPermissions channels = user.channels();
         if (channels == null) {
             return user.publish().permits(subscribes);

@@ -1,4 +1,5 @@
 package io.stanchion.gateway.stan;
+import io.stanchion.gateway.service.ExposedChannels;
 
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Requests;
@@ -23,11 +24,11 @@ public record StanContext(
         AckSink acks,
         SessionView sessions,
         SubscriptionNames names,
-        DeadLetterOrigins deadLetters,
+        DeadLetterOrigins deadLetters, ExposedChannels exposed,
         BooleanSupplier allNodesConnected) {
     /** A copy with another log. */
     public StanContext with(ReplicatedLog other) {
-        return new StanContext(bus, requests, timers, other, acks, sessions, names, deadLetters, allNodesConnected);
+        return new StanContext(bus, requests, timers, other, acks, sessions, names, deadLetters, exposed, allNodesConnected);
     }
 
     /**
@@ -43,8 +44,6 @@ public record StanContext(
                 new AccountLog(account, log),
                 acks,
                 new AccountSessions(account, sessions),
-                names,
-                deadLetters,
-                allNodesConnected);
+                names, deadLetters, exposed, allNodesConnected);
     }
 }

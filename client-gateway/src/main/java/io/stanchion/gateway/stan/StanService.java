@@ -73,7 +73,7 @@ public final class StanService implements AutoCloseable {
                 new NewSessions(ports.sessions(), ports.timers()),
                 refusals);
         this.pings = new PingRequests(replies, requests, ports.sessions());
-        StanAuthorizer authorizer = new StanAuthorizer(subjects, ports.deadLetters());
+        StanAuthorizer authorizer = new StanAuthorizer(subjects, ports.deadLetters(), ports.exposed());
         this.publishes = new PublishRequests(bus, requests, replies, counters, authorizer, refusals, subjects);
         this.acks = new AckRequests(ports.acks(), refusals);
         this.subscribes = new SubscribeRequests(subjects, owner, replies, requests, authorizer, refusals, ports);

@@ -1,4 +1,5 @@
 package io.stanchion.gateway.jetstream;
+import io.stanchion.gateway.service.ExposedChannels;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -65,7 +66,7 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
                         .setEnabled(true)
                         .setDomain("hub")
                         .build(),
-                () -> ClusterInfo.newBuilder().setLeader("n1").build(),
+                () -> ClusterInfo.newBuilder().setLeader("n1").build(), ExposedChannels.NONE,
                 resources));
         service.start();
         router.subscribe(Subject.of(INBOX), null, Scope.CLUSTER, message -> {

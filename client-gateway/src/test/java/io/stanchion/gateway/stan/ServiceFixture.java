@@ -1,4 +1,5 @@
 package io.stanchion.gateway.stan;
+import io.stanchion.gateway.service.ExposedChannels;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -84,7 +85,7 @@ public final class ServiceFixture {
                         log,
                         new KnownSessions(),
                         ackInbox -> null,
-                        channel -> List.of(),
+                        channel -> List.of(), ExposedChannels.NONE,
                         () -> allNodesInTouch),
                 counters);
         service.start();

@@ -1,4 +1,5 @@
 package io.stanchion.gateway.stan;
+import io.stanchion.gateway.service.ExposedChannels;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,7 @@ class StanAuthorizerTest {
 
     private final StanAuthorizer rights = new StanAuthorizer(
             new StanSubjects("cid", StanSubjects.DISCOVER_PREFIX),
-            channel -> DEAD_LETTERS.getOrDefault(channel, List.of()));
+            channel -> DEAD_LETTERS.getOrDefault(channel, List.of()), ExposedChannels.NONE);
 
     private static SubjectRules allow(String... subjects) {
         return new SubjectRules(entries(subjects), List.of());

@@ -1,4 +1,5 @@
 package io.stanchion.gateway.jetstream.publish;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.jetstream.reply.Responses;
@@ -17,4 +18,4 @@ public record PublishContext(
         StreamLog log,
         FencedRefusals refusals,
         Responses responses,
-        Publishers publishers) {}
+        Publishers publishers, ChannelAccess channelAccess) {}

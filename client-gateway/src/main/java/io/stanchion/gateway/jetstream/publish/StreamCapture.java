@@ -1,4 +1,5 @@
 package io.stanchion.gateway.jetstream.publish;
+import io.stanchion.gateway.core.Sender;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
@@ -77,7 +78,9 @@ public final class StreamCapture implements Subscriber {
         }
         ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
-            PublishConditions.Builder conditions =
+Sender sender = message.sender();
+ApiException.refuseIf(sender != null && !context.channelAccess().mayPublish(sender.permissions(), command.getName()), JetStreamError.CHANNEL_NOT_PERMITTED);
+PublishConditions.Builder conditions =
                     message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
             int dataBytes = message.content().readableBytes() - message.headerBytes();
             ApiException.refuseIf(

@@ -1,4 +1,5 @@
 package io.stanchion.node.delivery;
+import io.stanchion.gateway.service.ExposedChannels;
 
 import static io.stanchion.node.delivery.LeaderFixture.MILLI;
 import static io.stanchion.node.delivery.LeaderFixture.SECOND;
@@ -119,7 +120,7 @@ class OneNodeTest {
                                 acks,
                                 sessions,
                                 inbox -> null,
-                                channel -> List.of(),
+                                channel -> List.of(), ExposedChannels.NONE,
                                 () -> true),
                         new StanCounters())
                 .start();
