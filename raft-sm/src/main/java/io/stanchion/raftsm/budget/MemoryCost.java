@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.budget;
 
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
 import java.util.List;
 
 /**
@@ -15,10 +17,24 @@ public final class MemoryCost {
     /** Most of it is for the headers of runs that the store reads ahead to trim the channel. */
     private static final int CHANNEL_BYTES = 4_400;
 
+    /** Besides its channel. Includes the ID of its last message. */
+    private static final int STREAM_BYTES = 2_000;
+
+    /** The objects of a subject, a tag, a source or an entry of metadata; for a subject, also the subscription of the gateway. */
+    private static final int CONFIG_ELEMENT_BYTES = 600;
+
+    /** The configuration is in the model, in the gateway and in a row, and a character may take two bytes. */
+    private static final int CONFIG_COPIES = 6;
+
     private static final int CONSUMER_BYTES = 1_300;
 
     /** Includes the prepaid ranges of a {@link PendingCharge}. */
     private static final int SUBSCRIPTION_BYTES = 2_000;
+
+    /** Most of it is for what the leader knows about the next messages, and for the messages that have reached {@code max_deliver}. */
+    private static final int JETSTREAM_MEMBER_BYTES = 16_000;
+
+    private static final int CONSUMER_PART_BYTES = 300;
 
     private static final int FORMER_INBOX_BYTES = 160;
 
@@ -59,6 +75,18 @@ public final class MemoryCost {
         return CHANNEL_BYTES + 2 * ofText(name) + ofText(user);
     }
 
+    /** Of the part of a channel that only a stream has. Its index is not on the heap. */
+    public static long ofStream(StreamConfig config) {
+        long elements = (long) config.getSubjectsCount()
+                + config.getMetadataCount()
+                + config.getPlacement().getTagsCount()
+                + config.getMirror().getSubjectTransformsCount();
+        for (StreamSource source : config.getSourcesList()) {
+            elements += 1 + source.getSubjectTransformsCount();
+        }
+        return STREAM_BYTES + CONFIG_ELEMENT_BYTES * elements + (long) CONFIG_COPIES * config.getSerializedSize();
+    }
+
     /** @param formerInboxBytes the sum of {@link #ofFormerInbox}; one is prepaid */
     public static long ofConsumer(String clientId, String durableName, String queueGroup, long formerInboxBytes) {
         long prepaid = FORMER_INBOX_BYTES + ASCII_CHAR_BYTES * FORMER_INBOX_CHARS_PREPAID;
@@ -76,6 +104,15 @@ public final class MemoryCost {
     public static long ofSubscription(String clientId, String inbox, String ackInbox, String user) {
         long names = ofText(clientId) + ofText(inbox) + ofText(ackInbox) + ofText(user);
         return SUBSCRIPTION_BYTES + Math.max(names, ASCII_CHAR_BYTES * SUBSCRIPTION_CHARS_PREPAID);
+    }
+
+    /** @param parts how many filters, metadata entries and backoff steps the configuration has */
+    public static long ofJetStreamMember(String name, String user, int configBytes, int parts) {
+        return JETSTREAM_MEMBER_BYTES
+                + 2 * ofText(name)
+                + ofText(user)
+                + (long) OTHER_CHAR_BYTES * configBytes
+                + (long) CONSUMER_PART_BYTES * parts;
     }
 
     /** Of a stored message whose data is in chunks. */

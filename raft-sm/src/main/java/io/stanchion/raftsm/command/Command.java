@@ -9,6 +9,12 @@ public sealed interface Command
         permits Append,
                 AppendChunk,
                 AppendLarge,
+                CreateStream,
+                UpdateStream,
+                DeleteStream,
+                PurgeStream,
+                DeleteMessage,
+                Publish,
                 Ack,
                 OpenSession,
                 CloseSession,
@@ -37,7 +43,9 @@ public sealed interface Command
                 AwaitImport,
                 EndImport,
                 ImportMessages,
-                ImportDurable {
+                ImportDurable,
+                PutConsumer,
+                DeleteConsumer {
 
     /**
      * Applies the command. Deterministic: the result depends only on the arguments and the command. A refusal is a

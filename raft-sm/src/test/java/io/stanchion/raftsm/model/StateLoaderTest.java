@@ -10,6 +10,7 @@ import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
 import io.stanchion.raftsm.MemoryStore;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.CorruptRowException;
 import io.stanchion.raftsm.model.row.RowKeys;
@@ -58,7 +59,7 @@ final class StateLoaderTest {
     }
 
     private Channel restoreOrders() {
-        MachineState state = MachineState.restore(new MemoryStore(), rows);
+        MachineState state = MachineState.restore(new MemoryStore(), IndexStore.EMPTY, rows);
         assertThat(MemoryStore.byKey(state.rows()))
                 .as("a machine writes the rows that it was restored from")
                 .containsAllEntriesOf(MemoryStore.byKey(rows));

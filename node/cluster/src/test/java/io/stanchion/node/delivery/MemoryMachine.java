@@ -14,6 +14,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.store.codec.MessageReader;
@@ -35,7 +36,7 @@ import java.util.function.LongSupplier;
 /** The real machine behind a log of one node that commits whatever it is given as soon as the test says so; one command per entry. */
 final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
     private final Map<Long, NavigableMap<Long, Changes.PutRun>> channels = new TreeMap<>();
-    private final MachineState state = MachineState.restore(this, List.of());
+    private final MachineState state = MachineState.restore(this, IndexStore.EMPTY, List.of());
     private final Queue<Entry> parked = new ArrayDeque<>();
     private final LongSupplier clockNanos;
     private long index;

@@ -7,6 +7,7 @@ import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.RunIndex;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class AppliedLog {
     /** Batches that were applied, not only answered. */
     int batches;
 
-    private final MachineState state = MachineState.restore(NO_RUNS, List.of());
+    private final MachineState state = MachineState.restore(NO_RUNS, IndexStore.EMPTY, List.of());
     private long index;
 
     BatchReply apply(long term, ByteString bytes) {

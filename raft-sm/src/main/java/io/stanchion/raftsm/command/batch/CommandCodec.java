@@ -29,6 +29,7 @@ import io.stanchion.raftsm.command.Configure;
 import io.stanchion.raftsm.command.CreateChannel;
 import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.DeleteChannel;
+import io.stanchion.raftsm.command.DeleteConsumer;
 import io.stanchion.raftsm.command.DeleteDurable;
 import io.stanchion.raftsm.command.EndImport;
 import io.stanchion.raftsm.command.ExpireChannel;
@@ -39,6 +40,7 @@ import io.stanchion.raftsm.command.MoveDurable;
 import io.stanchion.raftsm.command.OpenSession;
 import io.stanchion.raftsm.command.PingSession;
 import io.stanchion.raftsm.command.PurgeChannel;
+import io.stanchion.raftsm.command.PutConsumer;
 import io.stanchion.raftsm.command.RaiseFeatureLevel;
 import io.stanchion.raftsm.command.ReportDigest;
 import io.stanchion.raftsm.command.ReportProgress;
@@ -113,12 +115,15 @@ final class CommandCodec {
             case END_IMPORT -> new EndImport();
             case IMPORT_MESSAGES -> withUpload(proto, ImportMessages.from(proto.getImportMessages()));
             case IMPORT_DURABLE -> ImportDurable.from(proto.getImportDurable());
-            case COMMAND_NOT_SET, PUT_CONSUMER, DELETE_CONSUMER ->
+            case STREAM -> StreamCodec.decode(proto);
+            case PUT_CONSUMER -> new PutConsumer(proto.getPutConsumer());
+            case DELETE_CONSUMER -> new DeleteConsumer(proto.getDeleteConsumer());
+            case COMMAND_NOT_SET ->
                 throw new IllegalStateException("a command in the log that this version does not know");
         };
     }
 
-    private static <M extends Command & AppendLarge.Message> Command withUpload(CommandProto proto, M message) {
+    static <M extends Command & AppendLarge.Message> Command withUpload(CommandProto proto, M message) {
         return proto.hasUpload() ? new AppendLarge(proto.getUpload(), message) : message;
     }
 

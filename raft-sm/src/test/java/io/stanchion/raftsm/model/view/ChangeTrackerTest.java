@@ -7,12 +7,13 @@ import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.view.ChangeTracker.Changed;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ChangeTrackerTest {
-    private final MachineState state = MachineState.restore(new MemoryStore(), List.of());
+    private final MachineState state = MachineState.restore(new MemoryStore(), IndexStore.EMPTY, List.of());
     private final EffectCollector out = state.effectCollector(1, 1);
     private final ChangeTracker tracker = new ChangeTracker(state);
 
