@@ -17,6 +17,11 @@ public final class JetStreamDelivery {
 
     private JetStreamDelivery() {}
 
+    /** Whether this is the reply subject of a delivery. Clients cannot publish with one. */
+    public static boolean isAckSubject(Subject reply) {
+        return reply.startsWith(ACK);
+    }
+
     /** The reply subject between servers. Consumes both buffers. */
     public static Subject reply(ByteBuffer ackSubject, ByteBuffer storedSubject) {
         ByteBuffer reply = ByteBuffer.allocate(ackSubject.remaining() + 1 + storedSubject.remaining());

@@ -1,11 +1,14 @@
 package io.stanchion.node.server;
 
+import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.ratis.RoleListener;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dispatches the events of the state machine.
@@ -18,6 +21,9 @@ final class ReplicaEvents implements RoleListener {
     private final List<RoleObserver> roleWatchers = new CopyOnWriteArrayList<>();
     private final List<DataObserver> dataWatchers = new CopyOnWriteArrayList<>();
     private final Runnable writeGuard;
+
+    /** Null if JetStream is off. It learns of a term before the term begins, so that it can still change the leader's settings. */
+    private volatile @Nullable JetStreamNode jetStream;
 
     /** Receives leadership changes and the effects that the leader must perform. The threads are those of {@link RoleListener}. */
     interface RoleObserver {
@@ -46,6 +52,10 @@ final class ReplicaEvents implements RoleListener {
         void onFault(String what, Throwable cause);
     }
 
+    void register(JetStreamNode jetStream) {
+        this.jetStream = jetStream;
+    }
+
     /** @param writeGuard see {@link RoleListener#beforeWrite} */
     ReplicaEvents(Runnable writeGuard) {
         this.writeGuard = writeGuard;
@@ -61,6 +71,7 @@ final class ReplicaEvents implements RoleListener {
 
     @Override
     public void onLeaderReady(long term) {
+        tellJetStream(node -> node.onLeaderReady(term));
         roleWatchers.forEach(watcher -> watcher.onLeaderReady(term));
     }
 
@@ -71,17 +82,27 @@ final class ReplicaEvents implements RoleListener {
 
     @Override
     public void onNotLeader() {
+        tellJetStream(JetStreamNode::onNotLeader);
         roleWatchers.forEach(RoleObserver::onNotLeader);
     }
 
     @Override
     public void onLeaderChanged(String leaderNodeId) {
+        tellJetStream(JetStreamNode::resendCalls);
         roleWatchers.forEach(watcher -> watcher.onLeaderChanged(leaderNodeId));
     }
 
     @Override
     public void onReplicaEvent(ReplicaEvent replicaEvent) {
+        tellJetStream(node -> node.onReplicaEvent(replicaEvent));
         dataWatchers.forEach(watcher -> watcher.onReplicaEvent(replicaEvent));
+    }
+
+    private void tellJetStream(Consumer<JetStreamNode> event) {
+        JetStreamNode node = jetStream;
+        if (node != null) {
+            event.accept(node);
+        }
     }
 
     @Override
