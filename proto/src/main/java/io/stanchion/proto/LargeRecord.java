@@ -60,6 +60,11 @@ public record LargeRecord(long dataId, int dataBytes, ByteString reply) {
         byte[] dataHead = new byte[1 + Varints.size(dataBytes)];
         dataHead[0] = DATA_TAG;
         Varints.write(dataBytes, dataHead, 1);
-        return reply.concat(ByteString.copyFrom(dataHead));
-    }
+        return StreamRecords.withoutStreamFields(reply).concat(ByteString.copyFrom(dataHead));
+}
+
+/** The bytes that follow the data: the subject and the headers of a message of JetStream. */
+public ByteString suffix() {
+return reply.substring(StreamRecords.withoutStreamFields(reply).size());
+}
 }

@@ -16,7 +16,7 @@ import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.raftsm.delivery.Delivery;
-import io.stanchion.raftsm.delivery.DeliveryLimit;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.jetstream.Destination;

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.jetstream.publish.Publishers;
+import io.stanchion.gateway.service.StreamTraffic;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +22,7 @@ public final class JetStreamResources implements AutoCloseable {
     private final Executor worker;
     private final ClientMemory memory;
     private final Publishers publishers = new Publishers();
+    private final StreamTraffic traffic = new StreamTraffic();
 
     public JetStreamResources() {
         this(
@@ -50,6 +52,10 @@ public final class JetStreamResources implements AutoCloseable {
     /** The memory of the open requests and their replies. */
     public long takenBytes() {
         return memory.takenBytes();
+    }
+
+    public StreamTraffic traffic() {
+        return traffic;
     }
 
     Publishers publishers() {

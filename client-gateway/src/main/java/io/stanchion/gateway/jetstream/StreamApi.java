@@ -81,8 +81,7 @@ ApiException.refuseIf(!call.context().service().channelAccess().mayCreate(call.c
 
     private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
         StreamInfo info = StreamInfo.newBuilder()
-                .setConfig(config)
-                .setCreatedNanos(reply.getCreatedNanos())
+                .setConfig(config.toBuilder().mergeFrom(reply.getLimits())).setCreatedNanos(reply.getCreatedNanos())
                 .setState(reply.getState())
                 .build();
         return StreamInfoJson.of(

@@ -1,4 +1,8 @@
 package io.stanchion.raftsm.command;
+import java.util.ArrayDeque;
+import java.util.SortedMap;
+import io.stanchion.raftsm.model.bridge.Bridge;
+import java.util.Deque;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
@@ -74,7 +78,7 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
         int index = 0;
         for (Publisher publisher : publishers) {
             ClientSession session = publisher.session(state);
-            Refusal why = checkPublisher(publisher, session, target != null, state, context.timeNanos());
+            Refusal why = checkPublisher(publisher, session, target != null && !target.isView(), state, context.timeNanos());
             if (why == null && target == null) {
                 target = state.openChannel(channel, creator(session), context.index(), out);
             }
@@ -86,9 +90,14 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
             index += publisher.count();
         }
         if (target != null && stored > 0) {
-            target.append(stored, stored == index ? records : without(refused), out);
-        }
-        return stored == index
+            ByteString accepted = stored == index ? records : without(refused);
+if (target.isView()) {
+addRefusals(refused, index, new Bridge(state).append(target, stored, accepted, out));
+} else {
+target.append(stored, accepted, out);
+}
+}
+return refused.getRefusedCount() == 0
                 ? Outcome.of(out)
                 : Outcome.of(ReplyProto.newBuilder().setAppend(refused).build(), out);
     }
@@ -107,7 +116,7 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
     private @Nullable Refusal checkPublisher(
             Publisher publisher,
             @Nullable ClientSession session,
-            boolean channelExists,
+            boolean isOpen,
             MachineState state,
             long nowNanos) {
         if (!state.linkAssignments().admits(publisher.linkEpoch())) {
@@ -116,7 +125,7 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
         if (session == null && !publisher.isAdmin()) {
             return UNKNOWN_PUBLISHER;
         }
-        Refusal ofChannel = channelExists ? null : state.channelRefusal(channel, creator(session));
+        Refusal ofChannel = isOpen ? null : state.channelRefusal(channel, creator(session));
         if (ofChannel != null || session == null) {
             return ofChannel;
         }
@@ -133,7 +142,20 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
         }
     }
 
-    private ByteString without(AppendReply.Builder refused) {
+    /** @param ofStream by the index among the records that were not refused before */
+private static void addRefusals(AppendReply.Builder refused, int count, SortedMap<Integer, Refusal> ofStream) {
+Deque<RefusedRecord> earlier = new ArrayDeque<>(refused.getRefusedList());
+refused.clearRefused();
+int passed = 0;
+for (int i = 0; i < count; i++) {
+Refusal why = !earlier.isEmpty() && earlier.element().getIndex() == i ? earlier.remove().getRefusal() : ofStream.get(passed++);
+if (why != null) {
+refuse(refused, i, 1, why);
+}
+}
+}
+
+private ByteString without(AppendReply.Builder refused) {
         List<ByteString> accepted = new ArrayList<>();
         Records walk = new Records(records);
         int index = 0;

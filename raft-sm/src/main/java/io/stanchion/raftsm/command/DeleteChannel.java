@@ -32,7 +32,7 @@ public record DeleteChannel(String channel, long channelId, boolean force) imple
             return refusal(users);
         }
         RemovalReply.Builder removed = RemovalReply.newBuilder()
-                .setMessages(known.last() - known.first() + 1)
+                .setMessages(known.messages().count())
                 .addAllClientIds(users);
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         state.deleteChannel(known, out);

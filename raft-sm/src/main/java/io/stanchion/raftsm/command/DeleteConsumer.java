@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.command;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
@@ -26,8 +27,17 @@ public record DeleteConsumer(DeleteConsumerProto proto) implements Command {
                 || (proto.getConsumer() != 0 && proto.getConsumer() != known.id())) {
             return PutConsumer.refused(JetStreamError.CONSUMER_NOT_FOUND.toProto());
         }
-        EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        members.delete(known, out);
+        if (SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
+return PutConsumer.refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
+} else if (known.isShared() && known.consumer().offlineMember() == null) {
+return PutConsumer.refused(JetStreamError.DURABLE_IN_USE.toProto());
+}
+EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
+if (known.isShared()) {
+state.subscriptions().delete(known.consumer(), out);
+} else {
+members.delete(known, out);
+}
         return Outcome.of(PutConsumer.reply(ConsumerCommandReply.newBuilder()), out);
     }
 }

@@ -34,9 +34,7 @@ public record DeleteDurable(String channel, ConsumerName name, long consumerId, 
             return DeleteChannel.refusal(users);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        for (Subscription member : List.copyOf(consumer.members())) {
-            state.subscriptions().end(member, EndReason.UNSUBSCRIBE, out);
-        }
+        state.subscriptions().delete(consumer, out);
         RemovalReply removed = RemovalReply.newBuilder().addAllClientIds(users).build();
         return Outcome.of(ReplyProto.newBuilder().setRemoval(removed).build(), out);
     }

@@ -1,4 +1,7 @@
 package io.stanchion.raftsm.command;
+import io.stanchion.raftsm.model.stream.ChannelStream;
+import io.stanchion.raftsm.model.bridge.Bridge;
+import io.stanchion.proto.JetStreamError;
 
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.command.apply.ApplyContext;
@@ -14,9 +17,15 @@ public record DeleteStream(String account, String name) implements Command {
         Stream stream = state.streams().get(account, name);
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
-        }
+} else if (Bridge.hasSubscribers(stream)) {
+return StreamReplies.error(JetStreamError.CHANNEL_IN_USE.toProto());
+}
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        state.deleteStream(stream, out);
+        if (stream instanceof ChannelStream) {
+state.deleteChannel(stream.channel(), out);
+} else {
+state.deleteStream(stream, out);
+}
         return StreamReplies.of(StreamReply.getDefaultInstance(), out);
     }
 }

@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.command;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
+import io.stanchion.raftsm.model.ConsumerName;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.Refusal;
@@ -40,10 +42,14 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
         ConsumerRules rules = new ConsumerRules(stream, state.settings().jetStream(), members.all());
         ConsumerConfig config = rules.withDefaults(proto.getConfig());
         JetStreamMember known = members.get(proto.getName());
-        if (known != null && known.config().equals(config)) {
+        ConsumerName durable = SharedDurables.durableOf(stream, proto.getName());
+if (known != null && SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
+return refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
+} else if (known != null && known.config().equals(config)) {
             return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
+error = error != null || durable == null ? error : SharedDurables.check(stream, config);
         if (error != null) {
             return refused(error);
         } else if (known != null && mayBeBound(known.config(), config)) {
@@ -56,14 +62,16 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
                 .setName(proto.getName())
                 .setConfig(config)
                 .setRequester(proto.getRequester())
-                .setSource(proto.getSource())
+                .setSource(proto.getSource()).setUsed(durable != null).setConfigured(durable != null)
                 .build();
         Refusal noMemory = members.memoryRefusal(wanted);
         if (noMemory != null) {
             return Outcome.refused(noMemory);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        if (known == null) {
+        if (known == null && durable != null) {
+SharedDurables.create(state, stream, durable, wanted, out);
+} else if (known == null) {
             members.create(wanted, out);
         } else {
             members.update(known, wanted, out);

@@ -1,4 +1,7 @@
 package io.stanchion.raftsm.command;
+import io.stanchion.raftsm.model.stream.ChannelConfigs;
+import io.stanchion.raftsm.model.stream.ChannelStream;
+import io.stanchion.proto.jetstream.StreamConfig;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.ReplyProto;
@@ -29,6 +32,7 @@ final class StreamReplies {
     /** Leaves out the configuration: the proposer has it, and the last replies are a part of the state. */
     static StreamReply.Builder describe(Stream stream) {
         StreamInfo info = stream.info();
-        return StreamReply.newBuilder().setCreatedNanos(info.getCreatedNanos()).setState(info.getState());
+        StreamReply.Builder reply = StreamReply.newBuilder().setCreatedNanos(info.getCreatedNanos()).setState(info.getState());
+return stream instanceof ChannelStream ? reply.setLimits(ChannelConfigs.withLimits(StreamConfig.getDefaultInstance(), stream.channel().limits())) : reply;
     }
 }

@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.command;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.SubscribeCheck;
@@ -135,7 +136,7 @@ public record Subscribe(
         Subscription offline = consumer == null ? null : consumer.offlineMember();
         if (offline != null) {
             subscriptions.resume(offline, session, options, out);
-            return subscribed(offline, SubscribeReply.How.RESUMED, out);
+            return subscribed(offline, SubscribeReply.How.RESUMED, state, out);
         }
         if (subscriptions.isFull(opened)) {
             // With the effects: the channel may be new.
@@ -146,13 +147,14 @@ public record Subscribe(
                     out);
         }
         if (consumer != null) {
-            return subscribed(subscriptions.join(consumer, session, options, out), SubscribeReply.How.JOINED, out);
+            return subscribed(subscriptions.join(consumer, session, options, out), SubscribeReply.How.JOINED, state, out);
         }
         Consumer created = subscriptions.newConsumer(opened, name(), owner, start, options.maxInFlight(), out);
-        return subscribed(subscriptions.join(created, session, options, out), SubscribeReply.How.NEW, out);
+        return subscribed(subscriptions.join(created, session, options, out), SubscribeReply.How.NEW, state, out);
     }
 
-    private static Outcome subscribed(Subscription subscription, SubscribeReply.How how, EffectCollector out) {
+    private static Outcome subscribed(Subscription subscription, SubscribeReply.How how, MachineState state, EffectCollector out) {
+SharedDurables.share(state, subscription.consumer(), out);
         SubscribeReply reply = SubscribeReply.newBuilder()
                 .setSubscription(subscription.id())
                 .setHow(how)

@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.command;
+import io.stanchion.raftsm.model.stream.ChannelStream;
+import io.stanchion.raftsm.model.bridge.Bridge;
 
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
@@ -18,8 +20,9 @@ public record UpdateStream(String account, StreamConfig config) implements Comma
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
         }
-        ApiError error =
-                state.streams().check(account, stream, config, state.settings().jetStream());
+        Bridge bridge = new Bridge(state);
+ApiError error = bridge.check(account, stream, config);
+error = error != null ? error : state.streams().check(account, stream, config, state.settings().jetStream());
         if (error != null) {
             return StreamReplies.error(error);
         }
@@ -29,7 +32,11 @@ public record UpdateStream(String account, StreamConfig config) implements Comma
             return Outcome.refused(refusal);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        state.streams().update(stream, config, out);
+        if (stream instanceof ChannelStream channel) {
+bridge.update(channel, config, out);
+} else {
+state.streams().update(stream, config, out);
+}
         return StreamReplies.of(StreamReplies.describe(stream).build(), out);
     }
 }

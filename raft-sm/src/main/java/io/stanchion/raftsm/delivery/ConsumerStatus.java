@@ -60,8 +60,8 @@ public record ConsumerStatus(
                 consumer.lastSent(),
                 channel.last,
                 Math.max(oldest, channel.first),
-                channel.last + 1 - next + pending,
-                consumer.members().stream().map(MemberStatus::of).toList());
+                channel.last + 1 - next - channel.deleted.from(next).size() + pending,
+                consumer.members().stream().filter(member -> member.demand == null).map(MemberStatus::of).toList());
     }
 
     /**

@@ -64,7 +64,7 @@ final class ExhaustedMessages {
                     durableName,
                     queueGroup,
                     member.id(),
-                    channel.id,
+                    channel.sourceId,
                     channel.name,
                     i,
                     range.failures()));

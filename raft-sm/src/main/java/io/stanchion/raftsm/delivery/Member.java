@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.delivery;
+import io.stanchion.raftsm.delivery.Delivery.Prefetch;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.MemberProgress;
@@ -51,7 +52,12 @@ final class Member {
         return state.isOnline() && (isAnswered || state.isStarted());
     }
 
-    boolean hasFailedHeartbeat() {
+    /** Whether it can be chosen for messages of other members. Nobody may ever ask a member on demand that has no credit. */
+boolean isCandidate() {
+return demand == null || demand.credit() > 0;
+}
+
+boolean hasFailedHeartbeat() {
         return state.hasFailedHeartbeat();
     }
 
@@ -83,7 +89,7 @@ final class Member {
         return new Delivery(
                 id(),
                 state.inbox(),
-                channel.id,
+                channel.sourceId,
                 channel.name,
                 span.first(),
                 span.last(),

@@ -27,7 +27,7 @@ final class MemberSelection {
     static MemberSelection among(List<Member> members) {
         MemberSelection selection = new MemberSelection();
         for (Member member : members) {
-            if (!member.isStarted()) {
+            if (!member.isStarted() || !member.isCandidate()) {
                 continue;
             }
             selection.started++;

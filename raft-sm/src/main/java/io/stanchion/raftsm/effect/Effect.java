@@ -64,7 +64,10 @@ public sealed interface Effect {
     /** A stream with JetStream consumers has stored or removed messages. */
     record StreamMessagesChanged(StreamChange change) implements Effect {}
 
-    /** Send heartbeats to this session from now on. */
+    /** A channel of NATS Streaming has deleted a single message. These are all such messages. */
+record MessagesDeleted(long channelId, SequenceRanges deleted) implements Effect {}
+
+/** Send heartbeats to this session from now on. */
     record SessionOpened(String clientId, long session, ByteString connId, String heartbeatInbox, Login owner)
             implements Effect {}
 

@@ -1,4 +1,8 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.model.stream.Work;
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.ImportedProto;
@@ -45,6 +49,12 @@ public final class Channel extends StoredRow {
 
     private @Nullable Stream stream;
 
+/** The channel that has the messages: that of a stream if this one is a view, and otherwise this one. */
+private Channel source = this;
+
+/** The channels whose source is this one, by ID. */
+private final TreeMap<Long, Channel> views = new TreeMap<>();
+
     /** The last message that a leader can have delivered: later ones were stored while no leader had taken over. */
     private long deliverable;
 
@@ -90,14 +100,48 @@ public final class Channel extends StoredRow {
         ownLimits = stored.getOwnLimits();
     }
 
-    /** The part that only JetStream has; null for a channel of NATS Streaming. */
+    /** The part that only JetStream has; null for a channel of NATS Streaming that is not exposed. */
     public @Nullable Stream stream() {
         return stream;
     }
 
-    public void attach(Stream newStream) {
-        stream = newStream;
-    }
+    /** @param newStream null if the channel is not exposed any more */
+public void attach(@Nullable Stream newStream) {
+stream = newStream;
+}
+
+/** Whether only JetStream knows this channel. */
+public boolean isOfJetStream() {
+return stream != null && !(stream instanceof ChannelStream);
+}
+
+/** Whether this is a channel of NATS Streaming, and no view. */
+public boolean hasOwnMessages() {
+return !isOfJetStream() && !isView();
+}
+
+/** A view stores nothing. Its messages are those of a stream whose subject is the name of the view. */
+public boolean isView() {
+return source != this;
+}
+
+public Channel source() {
+return source;
+}
+
+public Collection<Channel> views() {
+return views.values();
+}
+
+public void view(Channel viewed) {
+source = viewed;
+viewed.views.put(id, this);
+}
+
+/** The name without the account, as the subject of a message. */
+public ByteString subject() {
+return ByteString.copyFromUtf8(QualifiedName.of(name).name());
+}
 
     /** Who has created this channel, and is charged for its memory. */
     public Owner owner() {
@@ -201,7 +245,7 @@ public final class Channel extends StoredRow {
     }
 
     /** Whether no subscription is online. */
-    boolean hasNoOnlineSubscription() {
+public boolean hasNoOnlineSubscription() {
         return online == 0;
     }
 
@@ -288,14 +332,14 @@ public final class Channel extends StoredRow {
         }
         long before = first();
         if (limits.maxMessages() > 0) {
-            left = messages.dropBelow(last() - limits.maxMessages() + 1, left);
+            left = messages.dropBelow(messages.firstOfNewest(limits.maxMessages()), left);
         }
         if (limits.maxBytes() > 0 && bytes() > limits.maxBytes()) {
             left = messages.dropBytes(bytes() - limits.maxBytes(), left);
         }
         if (first() > before && !limited) {
             limited = true;
-            out.add(new LimitsReached(name, last() - first() + 1, limits.maxMessages(), bytes(), limits.maxBytes()));
+            out.add(new LimitsReached(name, messages.count(), limits.maxMessages(), bytes(), limits.maxBytes()));
         }
         return left;
     }
@@ -320,8 +364,15 @@ public final class Channel extends StoredRow {
 
     /** The first stored message with this timestamp or a later one; last + 1 if there is none. */
     long firstSince(long timestampNanos) {
-        return messages.firstSince(timestampNanos);
-    }
+        Stream viewed = isView() ? source.stream : null;
+return viewed == null ? messages.firstSince(timestampNanos) : viewed.content().firstSince(timestampNanos);
+}
+
+/** The newest stored message. If there is none, no stored message follows the result. */
+public long lastStored() {
+Stream viewed = isView() ? source.stream : null;
+return viewed == null ? messages.firstOfNewest(1) : viewed.content().lastOf(SubjectFilter.literal(subject()), Work.unlimited());
+}
 
     // Readers
 
@@ -368,6 +419,7 @@ public final class Channel extends StoredRow {
 
     @Override
     protected void closeCharges() {
+source.views.remove(id);
         charge.close();
     }
 
@@ -402,7 +454,10 @@ public final class Channel extends StoredRow {
         if (!ownLimits.equals(OwnLimitsProto.getDefaultInstance())) {
             row.setOwnLimits(ownLimits);
         }
-        if (stream != null) {
+        if (isView()) {
+row.setViewedStream(source.id);
+}
+if (stream != null) {
             row.setStream(stream.toRow());
         }
         return row.build().toByteString();

@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Records;
@@ -122,7 +123,7 @@ public final class ChannelImport {
     /** Each client of this cluster gets an ack inbox, and the record of a durable keeps it. */
     private static boolean isUntouched(Consumer consumer) {
         Subscription offline = consumer.offlineMember();
-        return offline != null && offline.ackInbox().isEmpty();
+        return offline != null && offline.ackInbox().isEmpty() && !consumer.isUsedByJetStream();
     }
 
     /**
@@ -160,6 +161,7 @@ public final class ChannelImport {
         if (out.isDelivering()) {
             out.add(new ConsumerRestored(restored.snapshot()));
         }
+SharedDurables.share(state, restored, out);
     }
 
     private void addPending(Subscription offline, SequenceRanges pending, long sent) {

@@ -150,13 +150,10 @@ public final class Consumer extends StoredRow {
                 id,
                 channel.id(),
                 channel.name(),
-                channel.first(),
-                channel.last(),
-                name.durableName(),
+                channel.source().first(), channel.source().last(), name.durableName(),
                 name.queueGroup(),
                 lastSent,
-                reservedSequence,
-                owner());
+                reservedSequence, owner(), channel.source().id(), channel.messages().deleted());
     }
 
     /** The last message that an earlier leader can have delivered, whatever it has reserved. */
@@ -167,7 +164,7 @@ public final class Consumer extends StoredRow {
     ConsumerSnapshot snapshot() {
         return new ConsumerSnapshot(
                 state(),
-                Math.min(reservedSequence, channel.deliverable()),
+                Math.min(reservedSequence, channel.source().deliverable()),
                 List.copyOf(formerInboxes),
                 undelivered(),
                 members.stream()
@@ -179,7 +176,7 @@ public final class Consumer extends StoredRow {
     // Memory
 
     /** Who has created it, or resumed it last. */
-    Owner owner() {
+public Owner owner() {
         return charge.owner();
     }
 
@@ -228,7 +225,25 @@ public final class Consumer extends StoredRow {
         jetStream = member;
     }
 
-    /** Whether NATS Streaming knows this consumer. */
+    /** Removes the JetStream member from a consumer with subscriptions. They take over its pending messages. */
+public void removeJetStreamMember() {
+if (jetStream != null) {
+members.get(0).addReassigned(jetStream.pending().takeAll());
+jetStream = null;
+}
+}
+
+/** Whether clients of JetStream have come to depend on this consumer. */
+public boolean isUsedByJetStream() {
+return jetStream != null && jetStream.isUsed();
+}
+
+/** Whether this consumer stays when its last subscription ends for this reason. */
+public boolean outlives(EndReason why) {
+return isDurable() && (why != EndReason.UNSUBSCRIBE || (isQueueGroup() && isUsedByJetStream()));
+}
+
+/** Whether NATS Streaming knows this consumer. */
     public boolean hasSubscriptions() {
         return !members.isEmpty();
     }
@@ -248,7 +263,7 @@ public final class Consumer extends StoredRow {
      * budget is exhausted, only the newest inbox is kept.
      */
     void rememberInbox(String ackInbox) {
-        formerInboxes.add(new FormerInbox(ackInbox, Math.min(reservedSequence, channel.last())));
+        formerInboxes.add(new FormerInbox(ackInbox, Math.min(reservedSequence, channel.source().last())));
         boolean hasMemory = budget().refusal(owner(), MemoryCost.ofFormerInbox(ackInbox)) == null;
         while (formerInboxes.size() > (hasMemory ? FORMER_INBOXES_MAX : 1)) {
             formerInboxes.remove();
@@ -290,8 +305,8 @@ public final class Consumer extends StoredRow {
         // Later messages are in the log because of an ack that came before this report. A later report covers them.
         SequenceRanges covered = UnreportedChanges.coveredBy(report);
         members.forEach(member -> member.pending().removeAll(covered));
-        if (jetStream != null) {
-            jetStream.pending().removeAll(covered);
+        if (jetStream != null && report.hasJetStream()) { // a leader without JetStream does not know them
+jetStream.pending().removeAll(covered);
         }
         if (isQueueGroup()) {
             undelivered.remove(0, report.getLastSent());
@@ -319,7 +334,7 @@ public final class Consumer extends StoredRow {
     }
 
     private void settle(Subscription acknowledging, SequenceRanges done, long nowNanos, BooleanSupplier maySplit) {
-        long acknowledged = Math.min(done.last(done.ranges() - 1), Math.min(reservedSequence, channel.last()));
+        long acknowledged = Math.min(done.last(done.ranges() - 1), Math.min(reservedSequence, channel.source().last()));
         if (acknowledged > lastSent) {
             if (isQueueGroup()) {
                 addUndelivered(SequenceRanges.of(lastSent + 1, acknowledged));
@@ -370,7 +385,7 @@ public final class Consumer extends StoredRow {
 
     /** Caps the reserved sequence when no member is online to receive new messages. */
     void limitReservation() {
-        reservedSequence = Math.min(reservedSequence, channel.last());
+        reservedSequence = Math.min(reservedSequence, channel.source().last());
         changed();
     }
 

@@ -1,4 +1,7 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.raftsm.model.consumer.JetStreamMember;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 
 import io.stanchion.raftsm.effect.Effect.ConsumerMoved;
 import java.util.List;
@@ -41,7 +44,9 @@ public final class ConsumerSeek {
                 .toList();
         List<Long> formerMembers =
                 former.members().stream().map(Subscription::id).toList();
-        state.subscriptions().remove(former);
+        JetStreamMember shared = former.jetStreamMember();
+JetStreamMembers.leave(former, out);
+state.subscriptions().remove(former);
         channel.add(moved);
         state.subscriptions().put(moved);
         for (Subscription member : members) {
@@ -52,8 +57,11 @@ public final class ConsumerSeek {
         if (out.isDelivering()) {
             out.add(new ConsumerMoved(formerMembers, moved.snapshot()));
         }
-        return moved;
-    }
+        if (shared != null) {
+SharedDurables.move(shared, moved, out);
+}
+return moved;
+}
 
     private Subscription successor(Subscription former, Consumer moved) {
         long id = moved.isQueueGroup() ? state.subscriptions().nextId() : moved.id();

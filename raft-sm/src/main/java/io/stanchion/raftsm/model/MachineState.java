@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.model;
+import io.stanchion.raftsm.model.bridge.Bridge;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
@@ -205,10 +206,11 @@ public final class MachineState {
         for (Channel channel : channels.all()) {
             channel.limit(limitsOf(channel.name()));
             inactivityTimers.arm(channel, out);
-        }
-    }
+}
+new Bridge(this).configure(out);
+}
 
-    /** An administrator sets limits for a pattern. The caller puts them in force for the channels that exist. */
+/** An administrator sets limits for a pattern. The caller puts them in force for the channels that exist. */
     public void limit(QualifiedPattern pattern, OwnLimitsProto limits, boolean isReset) {
         header.patternLimits = header.patternLimits.with(pattern, limits, isReset);
         header.changed();
@@ -233,7 +235,7 @@ public final class MachineState {
     }
 
     /** The limits of a channel, without those that an administrator has set for this one channel. */
-    private ChannelLimits limitsOf(String channel) {
+    public ChannelLimits limitsOf(String channel) {
         return header.patternLimits.over(header.settings, channel);
     }
 
@@ -361,12 +363,19 @@ public final class MachineState {
      */
     public @Nullable Refusal channelRefusal(String name, Owner creator) {
         Refusal refusal = channels.refusal(name, header.settings);
+refusal = refusal != null ? refusal : new Bridge(this).refusal(name);
         return refusal != null || channels.byName(name) != null
                 ? refusal
                 : budget().refusal(creator, MemoryCost.ofChannel(name, creator.user()));
     }
 
-    /** Finds or creates a channel that is not refused. */
+    /** As {@link #channelRefusal}, for an import or a dead letter, which a view cannot take. */
+public @Nullable Refusal refusalToStore(String name, Owner creator) {
+Refusal refusal = channelRefusal(name, creator);
+return refusal != null ? refusal : new Bridge(this).refusalToStore(name);
+}
+
+/** Finds or creates a channel that is not refused. */
     public Channel openChannel(String name, Owner creator, long logIndex, EffectCollector out) {
         Channel known = channels.byName(name);
         if (known != null) {
@@ -377,6 +386,7 @@ public final class MachineState {
         created.touch(out.activeNanos());
         channels.add(created);
         out.add(new ChannelCreated(name));
+new Bridge(this).onCreated(created, out);
         inactivityTimers.arm(created, out);
         return created;
     }
@@ -396,12 +406,15 @@ public final class MachineState {
 
     /** Deletes a channel with its messages and subscriptions. */
     public void deleteChannel(Channel channel, EffectCollector out) {
-        delete(channel);
+        new Bridge(this).hide(channel, out);
+delete(channel);
         channels.remove(channel);
         out.add(new ChannelDeleted(channel.name(), channel.id()));
     }
 
-    public void deleteStream(Stream stream, EffectCollector out) {
+    /** Deletes a stream that is no channel of NATS Streaming, with its views. */
+public void deleteStream(Stream stream, EffectCollector out) {
+List.copyOf(stream.channel().views()).forEach(view -> deleteChannel(view, out));
         stream.consumers().onDeleted(out);
         delete(stream.channel());
         streams.remove(stream);

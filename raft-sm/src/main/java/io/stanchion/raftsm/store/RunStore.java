@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.store;
+import io.stanchion.raftsm.model.row.RunIndex.Run;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeRecord;
@@ -71,7 +73,15 @@ public final class RunStore implements RunIndex, MessageReader {
         channels.computeIfAbsent(channelId, id -> new StoredChannel(1, 0)).allowHoles();
     }
 
-    /** Hides all messages below the new first sequence. */
+    /** Hides the single messages that a channel has deleted. */
+void hide(long channelId, SequenceRanges deleted) {
+StoredChannel channel = channels.get(channelId);
+if (channel != null) {
+channel.hide(deleted);
+}
+}
+
+/** Hides all messages below the new first sequence. */
     void trim(Trim trim) {
         StoredChannel channel =
                 trim.newFirst() == CHANNEL_GONE ? channels.remove(trim.channelId()) : channels.get(trim.channelId());
@@ -246,9 +256,10 @@ public final class RunStore implements RunIndex, MessageReader {
         StoredChannel channel = channels.get(channelId);
         long next = first;
         while (channel != null) {
-            next = Math.max(next, channel.first());
-            long end = Math.min(last, channel.last());
-            if (next > end) {
+            SequenceRanges hidden = channel.hidden();
+next = hidden.nextAbsent(Math.max(next, channel.first()));
+long end = Math.min(Math.min(last, channel.last()), hidden.nextPresent(next) - 1);
+if (next > end) {
                 return;
             }
             for (PutRun run : page(channel, channelId, next, end)) {
@@ -260,10 +271,10 @@ public final class RunStore implements RunIndex, MessageReader {
                 } else if (!isHole(run)) {
                     RunValue.forEach(run, next, end, withoutRemoved(sink));
                 }
-                next = Math.max(next, StoredChannel.lastOf(run) + 1);
-            }
-        }
-    }
+                next = Math.max(next, Math.min(end, StoredChannel.lastOf(run)) + 1);
+}
+}
+}
 
     private static Sink withoutRemoved(Sink sink) {
         return (sequence, timestampNanos, record) -> {
@@ -287,7 +298,7 @@ public final class RunStore implements RunIndex, MessageReader {
         }
         List<ByteString> parts = new ArrayList<>(List.of(large.prefix()));
         if (readData(large, parts::add)) {
-            sink.onMessage(run.first(), run.timestampNanos(), ByteString.copyFrom(parts));
+            sink.onMessage(run.first(), run.timestampNanos(), ByteString.copyFrom(parts).concat(large.suffix()));
         }
     }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.CorruptRowException;
@@ -131,9 +132,8 @@ public final class Store implements AutoCloseable {
             HeapCheck.check(MachineState.memoryBytesOf(database.rows(Changes.Table.META)));
             MachineState machine = MachineState.restore(runs, database.index(), database.rows());
             channelsOf(machine).forEach(channel -> runs.restore(channel.id(), channel.first(), channel.last()));
-            machine.streams()
-                    .all()
-                    .forEach(stream -> runs.allowHoles(stream.channel().id()));
+            machine.streams().ownChannels().forEach(channel -> runs.allowHoles(channel.id()));
+machine.channels().forEach(channel -> runs.hide(channel.id(), channel.messages().deleted()));
             machine.largeMessages().all().forEach(data -> runs.restore(data.id(), 1, data.chunks()));
             return machine;
         } catch (CorruptRowException e) {
@@ -143,7 +143,7 @@ public final class Store implements AutoCloseable {
 
     private static List<Channel> channelsOf(MachineState state) {
         List<Channel> channels = new ArrayList<>(state.channels());
-        state.streams().all().forEach(stream -> channels.add(stream.channel()));
+        channels.addAll(state.streams().ownChannels());
         return channels;
     }
 
@@ -186,6 +186,7 @@ public final class Store implements AutoCloseable {
         for (PutRun run : state.drainRuns()) {
             keep(2L * run.records().size() < entryBytes ? copy(run) : run, state);
         }
+state.changeLog().drainDeleted(runs::hide);
     }
 
     /**
@@ -219,7 +220,8 @@ public final class Store implements AutoCloseable {
     }
 
     private void keep(PutRun run, MachineState state) {
-        if (state.streams().byId(run.channelId()) != null) {
+        Stream stream = state.streams().byId(run.channelId());
+if (stream != null && stream.channel().isOfJetStream()) {
             runs.allowHoles(run.channelId());
         }
         runs.add(run);

@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.store;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
@@ -36,7 +37,10 @@ final class StoredChannel {
     /** Whether runs may be missing or rewritten, as in a stream. Set before the first one is. */
     private volatile boolean mayHaveHoles;
 
-    StoredChannel(long first, long last) {
+    /** Messages that are still in their runs, and must not be read. */
+private volatile SequenceRanges hidden = SequenceRanges.EMPTY;
+
+StoredChannel(long first, long last) {
         this.first = first;
         this.last = last;
     }
@@ -50,7 +54,15 @@ final class StoredChannel {
         return last;
     }
 
-    boolean mayHaveHoles() {
+    SequenceRanges hidden() {
+return hidden;
+}
+
+void hide(SequenceRanges deleted) {
+hidden = deleted;
+}
+
+boolean mayHaveHoles() {
         return mayHaveHoles;
     }
 

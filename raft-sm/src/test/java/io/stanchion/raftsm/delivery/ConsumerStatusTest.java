@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.delivery;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

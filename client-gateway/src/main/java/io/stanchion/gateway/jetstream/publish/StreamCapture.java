@@ -91,6 +91,7 @@ public final class StreamCapture implements Subscriber {
     }
 
     private void store(Message message) {
+        context.traffic().onPublish(message.content().readableBytes());
         ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
 Sender sender = message.sender();

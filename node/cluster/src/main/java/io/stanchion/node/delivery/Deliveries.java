@@ -1,4 +1,6 @@
 package io.stanchion.node.delivery;
+import java.util.Objects;
+import io.stanchion.raftsm.delivery.SkippedMessages;
 
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.stan.metrics.StanCounters;
@@ -146,7 +148,9 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         } else if (effect instanceof TermBegun taken) {
             dispatchers.begin(taken.deliveredUntilNanos(), taken.consumers());
             deliveredUntilNanos = taken.deliveredUntilNanos();
-        } else if (effect instanceof StreamMessagesChanged changed) {
+        } else if (effect instanceof Effect.MessagesDeleted deleted) {
+new SkippedMessages(dispatchers).onDeleted(deleted.channelId(), deleted.deleted());
+} else if (effect instanceof StreamMessagesChanged changed) {
             withJetStream(consumers -> consumers.onStreamChanged(changed.change()));
         } else if (effect instanceof JetStreamMemberChanged changed) {
             withJetStream(consumers -> consumers.onMember(changed.consumer(), changed.member(), changed.isCreated()));
@@ -315,7 +319,17 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         runner.add(delivery).prune(isPending);
     }
 
-    @Override
+    /** A node without JetStream sends nothing. */
+@Override
+public void deliverMatches(long consumer, Delivery delivery) {
+withJetStream(consumers -> Objects.requireNonNull(jetStream).views().add(consumer, delivery, match -> {
+if (dispatchers.isPending(match)) {
+deliver(match);
+}
+}));
+}
+
+@Override
     public MemberBuffer openBuffer(Delivery first, MemberPrefetch owner) {
         return groupPrefetcher.open(first, owner);
     }

@@ -1,4 +1,5 @@
 package io.stanchion.node.delivery;
+import io.stanchion.proto.StreamRecords;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
@@ -135,11 +136,12 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
     }
 
     @Override
-    public void onMessage(long sequence, long timestampNanos, ByteString record) {
+    public void onMessage(long sequence, long timestampNanos, ByteString stored) {
         if (large != null || !wanted.contains(sequence)) {
             return;
         }
-        int at = bytes(count);
+        ByteString record = StreamRecords.withoutStreamFields(stored);
+int at = bytes(count);
         int endMax = at + channelField.length + record.size() + OVERHEAD_BYTES_MAX;
         if (endMax > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(endMax, 2 * bytes.length));

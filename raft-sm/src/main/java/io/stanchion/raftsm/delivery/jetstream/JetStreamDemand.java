@@ -5,6 +5,7 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerActivity;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
@@ -55,6 +56,9 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     private boolean isNew;
     private long acknowledgedNanos;
 
+    /** The last ack that has settled a message, or the first delivery after which no ack came. Only for operators. */
+    private long unacknowledgedSinceNanos;
+
     /** When the consumer was last in use, for its {@code inactive_threshold}. */
     private long activeNanos;
 
@@ -90,6 +94,8 @@ final class JetStreamDemand implements OnDemandMember.Demand {
                 new MessageSender.Parts(cursor, sequences, redeliveries, acks, receivers, pacer),
                 isCreated);
         acknowledgedNanos = state.record().getProgress().getAcknowledgedNanos();
+        unacknowledgedSinceNanos =
+                Math.max(acknowledgedNanos, state.record().getProgress().getDeliveredNanos());
         activeNanos = logNanos.getAsLong();
     }
 
@@ -205,7 +211,11 @@ final class JetStreamDemand implements OnDemandMember.Demand {
 
     // Clients
 
-    boolean hasAcks() {
+    boolean mayBeUsedBy(String restrictedUser) {
+return member.mayBeUsedBy(restrictedUser);
+}
+
+boolean hasAcks() {
         return sender.hasAcks();
     }
 
@@ -215,7 +225,11 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         if (member.inferDelivered(Acknowledgements.lastOf(acked, others))) {
             cursor.verifyPending();
         }
+        long pendingBefore = member.pending().size();
         long until = acks.apply(acked, others, now);
+        if (member.pending().size() < pendingBefore) {
+            unacknowledgedSinceNanos = now;
+        }
         acknowledgedNanos = now;
         activeNanos = receivers instanceof WaitingPulls ? now : activeNanos;
         member.markChanged();
@@ -231,18 +245,21 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     }
 
     /** @param onEnded called once, when the request has ended in any way */
-    void pull(PullRequest request, Runnable onEnded) {
+    void pull(PullRequest request, String restrictedUser, Runnable onEnded) {
         long now = logNanos.getAsLong();
         Destination inbox =
                 new Destination(state.account(), request.getInbox(), "", Recipient.ofJetStream(request.getRequester()));
         Status refusal = Status.PUSH_BASED;
-        if (receivers instanceof WaitingPulls pulls) {
+if (!member.mayBeUsedBy(restrictedUser)) {
+refusal = Status.OF_ANOTHER_USER;
+} else if (receivers instanceof WaitingPulls pulls && !member.isHeldBySubscriber()) {
+member.takeFromOffline();
             activeNanos = now;
             refusal = Status.ofExceededLimit(request, state.config());
             refusal = refusal != null || !request.getNoWait() ? refusal : refusalOfNoWait(request);
             if (refusal == null && pulls.hasRoom(state.config().getMaxWaiting(), now)) {
                 pulls.add(inbox, request, onEnded, now);
-                onChanged();
+member.onServed();
                 return;
             } else if (refusal == null && request.getIdleHeartbeatNanos() <= 0) {
                 refusal = Status.TOO_MANY_WAITING; // a client with heartbeats notices the silence, and does not ask
@@ -283,13 +300,25 @@ final class JetStreamDemand implements OnDemandMember.Demand {
                         .setLastActiveNanos(sender.deliveredNanos()))
                 .setAckFloor(SequenceInfo.newBuilder()
                         .setConsumerSeq(sequences.floor(pending))
-                        .setStreamSeq(Math.min(member.position(), pending.first() - 1))
+                        .setStreamSeq(member.ackFloor())
                         .setLastActiveNanos(acknowledgedNanos))
-                .setNumAckPending(pending.size())
+                .setNumAckPending(member.pendingOfAll())
                 .setNumRedelivered(member.index().redeliveredMessages())
-                .setNumPending(cursor.count());
+                .setNumPending(cursor.count() + member.undelivered().size())
+                .setActivity(activity());
         receivers.addTo(info, touch());
         return info.build();
+    }
+
+    private ConsumerActivity.Builder activity() {
+        ConsumerActivity.Builder activity = ConsumerActivity.newBuilder()
+                .setUnacknowledgedSinceNanos(member.pending().isEmpty() ? 0 : unacknowledgedSinceNanos)
+                .setExhausted(redeliveries.exhausted().size());
+        redeliveries.exhausted().ranges().forEach(range -> activity.setLastExhausted(range.last()));
+        Range worst = member.index().mostRedelivered();
+        return worst == null
+                ? activity
+                : activity.setWorstSequence(worst.first()).setWorstRedeliveries(worst.redeliveries());
     }
 
     // Turns and timers
@@ -308,6 +337,7 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         long now = touch();
         cursor.follow();
         if (cursor.isCounted()) {
+            unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
             sender.takeTurn(now);
         }
         member.onServed();
@@ -326,10 +356,9 @@ final class JetStreamDemand implements OnDemandMember.Demand {
                     .setStream(state.stream())
                     .setName(state.record().getName())
                     .setConsumer(member.id())
-                    .setTerm(term)
-                    .build());
-        }
-        onChanged();
+                    .setTerm(term).build());
+}
+member.onServed();
     }
 
     /** When the consumer is deleted unless a client uses it. */
@@ -388,6 +417,23 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     }
 
     @Override
+public boolean isWaiting() {
+return receivers.isActive();
+}
+
+@Override
+public void endRequests() {
+if (receivers instanceof WaitingPulls pulls) {
+pulls.endAll(Status.RESUMED);
+}
+}
+
+@Override
+public List<Range> takeDue() {
+return redeliveries.takeDue();
+}
+
+@Override
     public void takeOver(Range range) {
         int earlier = Math.max(0, range.redeliveries() - 1); // the dispatcher has counted the next delivery already
         member.pending()

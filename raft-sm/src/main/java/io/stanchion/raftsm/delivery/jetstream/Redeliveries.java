@@ -1,4 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
+import java.util.List;
+import java.util.ArrayList;
 
 import static java.util.Objects.requireNonNull;
 
@@ -87,7 +89,17 @@ final class Redeliveries {
         return first != null && first.deadlineNanos() == DUE ? first : null;
     }
 
-    /** When the next range becomes due; {@code Long.MAX_VALUE} if all are due already. */
+    /** Removes and returns all due ranges. */
+List<Range> takeDue() {
+List<Range> due = new ArrayList<>(0);
+for (Range range = firstDue(); range != null; range = firstDue()) {
+pending.remove(range.first(), range.last());
+due.add(range);
+}
+return due;
+}
+
+/** When the next range becomes due; {@code Long.MAX_VALUE} if all are due already. */
     long nextDeadline() {
         Range next = member.index().firstDueAfter(DUE);
         return next == null ? Long.MAX_VALUE : next.deadlineNanos();

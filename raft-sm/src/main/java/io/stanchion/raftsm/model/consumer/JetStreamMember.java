@@ -70,7 +70,17 @@ public final class JetStreamMember extends StoredRow {
         return SubjectFilter.of(JetStreamMemberState.filtersOf(config));
     }
 
-    public long id() {
+    /** Whether the consumer is a durable of NATS Streaming. */
+public boolean isShared() {
+return id != consumer.id();
+}
+
+/** Each durable of an exposed channel has this member, also if no client of JetStream has ever asked for it. */
+public boolean isUsed() {
+return !isShared() || record.getUsed();
+}
+
+public long id() {
         return id;
     }
 
@@ -121,7 +131,7 @@ public final class JetStreamMember extends StoredRow {
                 .setConfig(wanted.getConfig())
                 .setRequester(wanted.getRequester())
                 .setSource(wanted.getSource())
-                .setFilteredSince(isFilterChanged ? stream.channel().last() : record.getFilteredSince())
+                .setUsed(record.getUsed() || wanted.getUsed()).setConfigured(wanted.getConfigured()).setFilteredSince(isFilterChanged ? stream.channel().last() : record.getFilteredSince())
                 .build();
         charge.transfer(ownerOf(stream, record));
         charge.set(costOf(record));
@@ -135,7 +145,7 @@ public final class JetStreamMember extends StoredRow {
     /** Applies the part of a report that only JetStream has, after the consumer has applied the rest. */
     public void update(JetStreamProgress report, EffectCollector out) {
         record = record.toBuilder()
-                .setProgress(report.toBuilder().clearAcknowledged())
+                .setProgress(report.toBuilder().clearAcknowledged()).setUsed(record.getUsed() || (isShared() && report.getReservedConsumerSeq() > 0))
                 .build();
         exhausted = SequenceRanges.fromPairs(report.getExhaustedList());
         changed();
@@ -147,7 +157,7 @@ public final class JetStreamMember extends StoredRow {
         JetStreamMemberState state = new JetStreamMemberState(
                 id,
                 stream.account(),
-                stream.config().getName(),
+                stream.config().getName(), stream.config().getChannel(),
                 stream.content().version(),
                 consumer.deliverableUntil(),
                 record,
@@ -192,7 +202,7 @@ public final class JetStreamMember extends StoredRow {
     @Override
     protected ByteString value() {
         JetStreamMemberRecord.Builder stored =
-                record.toBuilder().setLastSent(consumer.lastSent()).addAllPending(pendingRows.inline());
+                record.toBuilder().setLastSent(isShared() ? 0 : consumer.lastSent()).addAllPending(pendingRows.inline());
         return SubscriptionRow.newBuilder().setJetStream(stored).build().toByteString();
     }
 }

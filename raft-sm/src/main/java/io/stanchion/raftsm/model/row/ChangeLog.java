@@ -1,4 +1,8 @@
 package io.stanchion.raftsm.model.row;
+import java.util.function.BiConsumer;
+import java.util.Map;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import java.util.TreeMap;
 
 import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.model.index.Index;
@@ -22,7 +26,8 @@ public final class ChangeLog {
     private final List<Changes.PutRun> chunks = new ArrayList<>();
 
     private final Index index;
-    private Consumer<StoredRow> observer = row -> {};
+    private final TreeMap<Long, SequenceRanges> deleted = new TreeMap<>();
+private Consumer<StoredRow> observer = row -> {};
 
     public ChangeLog(IndexStore store) {
         index = new Index(store, fingerprint);
@@ -55,7 +60,19 @@ public final class ChangeLog {
         chunks.add(chunk);
     }
 
-    void list(StoredRow row) {
+    void listDeleted(long channelId, SequenceRanges all) {
+deleted.put(channelId, all);
+}
+
+/** Passes on the ID and {@link ChannelMessages#deleted} of each channel that has deleted a message since the last call. */
+public void drainDeleted(BiConsumer<Long, SequenceRanges> store) {
+while (!deleted.isEmpty()) {
+Map.Entry<Long, SequenceRanges> next = deleted.pollFirstEntry();
+store.accept(next.getKey(), next.getValue());
+}
+}
+
+void list(StoredRow row) {
         listed.add(row);
     }
 

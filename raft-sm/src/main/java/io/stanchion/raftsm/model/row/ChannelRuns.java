@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.model.row;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
@@ -60,7 +61,12 @@ public final class ChannelRuns {
         holes = null;
     }
 
-    void drainTo(List<PutRun> runs) {
+    /** The channel has deleted another single message. */
+void onDeleted(SequenceRanges all) {
+changeLog.listDeleted(channelId, all);
+}
+
+void drainTo(List<PutRun> runs) {
         runs.addAll(waiting);
         waiting.clear();
     }

@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.model.stream;
+import io.stanchion.raftsm.delivery.state.RunMessages;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.delivery.state.MessageSet;
@@ -184,7 +185,7 @@ final class RunDirectory extends IndexRow {
 
     /** The result stays valid if no message is appended. */
     MessageSet messages(BitSet offsets) {
-        return new MessageSet(first, subjects, subjectOf, offsets);
+        return new RunMessages(first, subjects, subjectOf, offsets);
     }
 
     boolean hasRoomFor(ByteString subject) {

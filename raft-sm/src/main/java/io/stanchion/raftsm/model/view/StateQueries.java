@@ -1,4 +1,7 @@
 package io.stanchion.raftsm.model.view;
+import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.model.stream.Work;
 
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.Channel;
@@ -114,14 +117,12 @@ public final class StateQueries {
         return found;
     }
 
-    private static ChannelStatus status(Channel channel) {
-        return new ChannelStatus(
-                channel.id(),
-                channel.name(),
-                channel.last() - channel.first() + 1,
-                channel.bytes(),
-                channel.first(),
-                channel.last(),
+    /** A view has the bounds of its stream. */
+private static ChannelStatus status(Channel channel) {
+Stream viewed = channel.isView() ? channel.source().stream() : null;
+return new ChannelStatus(channel.id(), channel.name(),
+viewed == null ? channel.messages().count() : viewed.content().count(SubjectFilter.literal(channel.subject()), 0, Work.unlimited()),
+channel.bytes(), channel.source().first(), channel.source().last(),
                 channel.lastTimestampNanos(),
                 channel.subscriptions().size(),
                 channel.limits(),

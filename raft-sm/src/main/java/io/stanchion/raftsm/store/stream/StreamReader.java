@@ -217,14 +217,18 @@ public final class StreamReader {
         }
     }
 
-    private @Nullable StoredMessage load(long id, long wanted) {
+    private ByteString subjectOfChannel(long id) {
+return Objects.requireNonNullElse(query(() -> state.streams().byId(id), stream -> stream.channel().subject()), ByteString.EMPTY);
+}
+
+private @Nullable StoredMessage load(long id, long wanted) {
         List<StoredMessage> found = new ArrayList<>(1);
         messages.read(id, wanted, wanted, (sequence, timestampNanos, record) -> {
             StreamRecords.Fields fields = StreamRecords.parse(record);
             found.add(StoredMessage.newBuilder()
                     .setSequence(sequence)
                     .setTimeNanos(timestampNanos)
-                    .setSubject(fields.subject())
+                    .setSubject(fields.subject().isEmpty() ? subjectOfChannel(id) : fields.subject())
                     .setHeaders(fields.headers())
                     .setData(fields.data())
                     .build());

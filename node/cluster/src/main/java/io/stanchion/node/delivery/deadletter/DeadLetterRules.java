@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery.deadletter;
 
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.raftsm.delivery.DeliveryLimit;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import java.util.ArrayList;
 import java.util.Arrays;

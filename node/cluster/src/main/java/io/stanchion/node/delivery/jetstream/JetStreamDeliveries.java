@@ -1,4 +1,5 @@
 package io.stanchion.node.delivery.jetstream;
+import io.stanchion.raftsm.delivery.SkippedMessages;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
@@ -53,6 +54,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     private final JetStreamConsumers consumers;
     private final PageLoader loader;
     private final LargeDeliveries large;
+private final ViewLookups views;
     private final Outbox.PageBuffer buffer = new Outbox.PageBuffer();
 
     /** On the log's clock. */
@@ -91,9 +93,14 @@ public final class JetStreamDeliveries implements JetStreamSink {
         consumers = new JetStreamConsumers(leader.dispatchers, term.number(), leader.clocks::logNanos, this);
         loader = new PageLoader(reader, leader.mailbox, this::onLoaded);
         large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, this::schedule);
+views = new ViewLookups(ports.streams(), loader.threads(), leader.mailbox, new SkippedMessages(leader.dispatchers));
     }
 
-    public JetStreamConsumers consumers() {
+    public ViewLookups views() {
+return views;
+}
+
+public JetStreamConsumers consumers() {
         return consumers;
     }
 
@@ -222,6 +229,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
 
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
+        ports.traffic().onDelivered(message.size());
         outboxOf(member).add(destination, message);
     }
 

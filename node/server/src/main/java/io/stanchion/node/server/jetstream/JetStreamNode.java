@@ -1,10 +1,14 @@
 package io.stanchion.node.server.jetstream;
+import io.stanchion.proto.bridge.Exposure;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import io.stanchion.gateway.service.ExposedChannels;
 
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.node.calls.CallForwarder;
 import io.stanchion.node.calls.CallServer;
 import io.stanchion.node.config.JetStreamConfig;
@@ -57,7 +61,9 @@ public final class JetStreamNode implements AutoCloseable {
     /** The source of {@link #inForce}. Owned by the timer thread. */
     private ReplicatedSettings replicated = ReplicatedSettings.NONE;
 
-    /** Builds all components without starting them. */
+    private volatile Exposure exposure = JetStreamLimits.OFF.exposure();
+
+/** Builds all components without starting them. */
     public JetStreamNode(NodeConfig config, JetStreamParts parts) {
         this.parts = parts;
         this.configured = new ConfiguredJetStream(config.jetStream(), this::onJwtChanged);
@@ -77,7 +83,8 @@ public final class JetStreamNode implements AutoCloseable {
                 .serveJetStream(() -> new JetStreamPorts(
                         account -> parts.accounts().named(account).router(),
                         parts.machine().streams(),
-                        this::publish));
+                        this::publish,
+                        resources.traffic()));
     }
 
     private JetStreamService newService(Account account) {
@@ -88,11 +95,16 @@ public final class JetStreamNode implements AutoCloseable {
                 calls,
                 parts.calls().timers(),
                 () -> inForce,
-                group::describe,
+                group::describe, exposedIn(account.name()),
                 resources));
     }
 
-    /** Sends an advisory to the subscribers in an account. */
+    /** @param account its name in JetStream, also for the home account of NATS Streaming */
+public ExposedChannels exposedIn(String account) {
+return new CatalogExposure(account, catalog, () -> exposure);
+}
+
+/** Sends an advisory to the subscribers in an account. */
     private void publish(String account, Advisory advisory) {
         JetStreamService service = catalog.services().get(account);
         if (service != null) {
@@ -147,6 +159,7 @@ public final class JetStreamNode implements AutoCloseable {
                     "JetStream is not served any more, because it is off on the leader; give all nodes the same settings");
         }
         inForce = settings;
+exposure = replicated.jetStream().exposure();
         catalog.serve(settings.getEnabled());
     }
 
@@ -223,6 +236,14 @@ public final class JetStreamNode implements AutoCloseable {
     /** Whether no response is waiting for a reconnecting client. */
     public boolean hasAnsweredAll() {
         return services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
+    }
+
+    String domain() {
+        return configured.domain();
+    }
+
+    public StreamTraffic traffic() {
+        return resources.traffic();
     }
 
     public LeaderCalls calls() {

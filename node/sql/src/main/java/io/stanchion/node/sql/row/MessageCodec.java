@@ -1,4 +1,5 @@
 package io.stanchion.node.sql.row;
+import io.stanchion.proto.StreamRecords;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -32,7 +33,8 @@ final class MessageCodec {
                 MsgProto.newBuilder().setSequence(sequence).setSubject(channel).build();
         MsgProto tail = MsgProto.newBuilder().setTimestamp(timestampNanos).build();
         try {
-            ByteString fields = cipher == null ? record : encrypt(record, cipher);
+            ByteString plain = StreamRecords.withoutStreamFields(record);
+ByteString fields = cipher == null ? plain : encrypt(plain, cipher);
             return head.toByteString().concat(fields).concat(tail.toByteString());
         } catch (IOException e) {
             throw new UncheckedIOException("message " + sequence + " of channel " + channel + " is malformed", e);

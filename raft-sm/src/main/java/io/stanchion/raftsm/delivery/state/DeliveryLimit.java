@@ -1,4 +1,4 @@
-package io.stanchion.raftsm.delivery;
+package io.stanchion.raftsm.delivery.state;
 
 /** The maximum number of deliveries of a message that a consumer does not acknowledge. */
 @FunctionalInterface

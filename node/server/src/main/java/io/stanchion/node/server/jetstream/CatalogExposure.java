@@ -1,0 +1,49 @@
+package io.stanchion.node.server.jetstream;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.bridge.BridgeNames;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import io.stanchion.proto.bridge.Exposure;
+import io.stanchion.gateway.service.ExposedChannels;
+
+/** What the replica of this node has made of the channels of one account. Thread-safe. */
+final class CatalogExposure implements ExposedChannels {
+    private final String account;
+    private final StreamCatalog catalog;
+    private final Supplier<Exposure> exposure;
+
+    CatalogExposure(String account, StreamCatalog catalog, Supplier<Exposure> exposure) {
+        this.account = account;
+        this.catalog = catalog;
+        this.exposure = exposure;
+    }
+
+    /** A stream can outlast the pattern that has exposed its channel. */
+    @Override
+    public boolean isExposed(String channel) {
+        return exposure.get().includes(account, channel) || catalog.hasChannel(account, channel);
+    }
+
+    @Override
+    public @Nullable String viewedStream(String channel) {
+        return catalog.hasChannel(account, channel) ? null : catalog.streamTaking(account, channel);
+    }
+
+    @Override
+    public boolean mayBeChannel(String stream) {
+        StreamConfig known = catalog.find(account, stream);
+        if (known != null) {
+            return !known.getChannel().isEmpty();
+        }
+        String channel = BridgeNames.channelOf(stream);
+        return channel == null
+                ? BridgeNames.isHashed(stream) && exposure.get().includesAnyOf(account)
+                : exposure.get().includes(account, channel);
+    }
+
+    @Override
+    public @Nullable String channelOf(String stream) {
+        StreamConfig known = catalog.find(account, stream);
+        return known == null ? BridgeNames.channelOf(stream) : known.getChannel();
+    }
+}
