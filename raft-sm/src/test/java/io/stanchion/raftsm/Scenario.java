@@ -1,4 +1,6 @@
 package io.stanchion.raftsm;
+import io.stanchion.raftsm.delivery.SkippedMessages;
+import io.stanchion.proto.command.CommandProto;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.StanErrors;
@@ -51,7 +53,8 @@ import java.util.stream.Collectors;
  * unsent 1 / sent 1                          what is delivered to subscription 1 waits for a connection / does not wait any more
  * wait 30s                                   moves the clock
  * term 2                                     a new leader, which has not taken over yet
- * show orders
+  * show orders
+ * js pull orders alice:d 2                   see {@link JetStreamScript}
  * </pre>
  */
 final class Scenario {
@@ -72,6 +75,7 @@ final class Scenario {
     private ScriptedSink outlet = new ScriptedSink();
     private int deliveriesMax;
     private Dispatchers leader = newLeader();
+private JetStreamScript jetStream = newJetStream();
 
     /** @param restoring the machine is thrown away and restored from the store after each line */
     Scenario(boolean restoring) {
@@ -85,7 +89,17 @@ final class Scenario {
                 term, () -> now, outlet, (channel, durable, group) -> channel.startsWith("dead.") ? 0 : deliveriesMax);
     }
 
-    String play(String text) {
+    private JetStreamScript newJetStream() {
+return new JetStreamScript(() -> state, leader, term, () -> now, command -> {
+List<Effect> effects = new ArrayList<>();
+ReplyProto reply = apply(command, effects);
+effects.forEach(this::follow);
+effects.forEach(effect -> outlet.text.append(text(effect)));
+return reply;
+}, outlet.text);
+}
+
+String play(String text) {
         List<String> lines = new ArrayList<>();
         for (String line : text.lines().toList()) {
             lines.add(line.isBlank() || line.startsWith("#") ? line : play(line, line.split("\\s*->", -1)[0]));
@@ -122,8 +136,12 @@ final class Scenario {
                 term = Long.parseLong(words[1]);
                 outlet = new ScriptedSink();
                 leader = newLeader();
-            }
-            case "deliveries-max" -> {
+jetStream = newJetStream();
+}
+case "js" -> {
+return jetStream.run(List.of(words).subList(1, words.length)) + sent();
+}
+case "deliveries-max" -> {
                 deliveriesMax = Integer.parseInt(words[1]);
                 leader.onLimitChanged();
             }
@@ -175,7 +193,10 @@ final class Scenario {
             long id = reply.getSubscribe().getSubscription();
             script.subscribed(id);
             if (!paused) {
-                effects.removeIf(effect -> effect instanceof Effect.MemberChanged);
+                // A JetStream member needs the subscription beside which it is added.
+if (effects.stream().noneMatch(Effect.JetStreamMemberChanged.class::isInstance)) {
+effects.removeIf(effect -> effect instanceof Effect.MemberChanged);
+}
                 apply(new StartDelivery(id, ""), effects);
             }
         }
@@ -201,7 +222,10 @@ final class Scenario {
             leader.onMessages(changed.channelId(), changed.firstStored(), changed.lastStored());
         } else if (effect instanceof Effect.ChannelDeleted deleted) {
             leader.onChannelDeleted(deleted.channelId());
-        }
+} else if (effect instanceof Effect.MessagesDeleted deleted) {
+new SkippedMessages(leader).onDeleted(deleted.channelId(), deleted.deleted());
+}
+jetStream.follow(effect);
     }
 
     /** What the leader has sent. It also starts whom it should, and reports. */
@@ -213,11 +237,13 @@ final class Scenario {
             apply(new StartDelivery(subscription, ""), effects);
             effects.forEach(this::follow);
         }
-        while (isReporting && !leader.dirtyConsumers().isEmpty()) {
+        jetStream.runUntilIdle();
+while (isReporting && !leader.dirtyConsumers().isEmpty()) {
             ReportProgressProto report = leader.dirtyConsumers().next();
             apply(new ReportProgress(report.getTerm(), report.getConsumersList()), new ArrayList<>());
             leader.onReported(report);
             deadLetter();
+jetStream.runUntilIdle();
         }
         return outlet.take();
     }
@@ -245,13 +271,17 @@ final class Scenario {
     }
 
     private ReplyProto apply(Command command, List<Effect> effects) {
+return apply(Commands.encode(command), effects);
+}
+
+private ReplyProto apply(CommandProto command, List<Effect> effects) {
         index++;
         Batch batch = Batch.newBuilder()
                 .setGateway("a")
                 .setIncarnation(1)
                 .setNumber(index)
                 .setTimeNanos(now)
-                .addCommands(Commands.encode(command).toBuilder().setLinkEpoch(linkEpoch))
+                .addCommands(command.toBuilder().setLinkEpoch(linkEpoch))
                 .build();
         linkEpoch = 0;
         String problem = BatchApplier.check(batch);
@@ -294,6 +324,11 @@ final class Scenario {
         }
 
         @Override
+public void deliverMatches(long consumer, Delivery d) {
+text.append(" | look up sub=").append(d.subscription()).append(' ').append(d.span());
+}
+
+@Override
         public long endPrefetch(long subscription) {
             return 0; // a script has no prefetch buffers
         }

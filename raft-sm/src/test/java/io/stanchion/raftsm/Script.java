@@ -1,4 +1,5 @@
 package io.stanchion.raftsm;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
@@ -51,6 +52,7 @@ import java.util.TreeMap;
  *
  * <pre>
  * configure max-messages=3 replace-durable=true orders.*:max-messages=5
+  * configure expose=orders,jobs.*             turns JetStream on, and exposes these channels
  * connect alice conn=c1 replaces=1           a session; its heartbeat inbox is hb.alice
  * publish bob*2,conn:c1 orders size=10       one run: two messages of bob, one of the session with connection ID c1
  * publish operator:root orders               an operator publishes
@@ -201,7 +203,7 @@ final class Script {
                 options.containsKey("replace-durable"),
                 options.containsKey("ack-wait-millis"),
                 number(options, "max-memory", 0),
-                options.containsKey("partitioning"));
+                options.containsKey("partitioning"), options.containsKey("expose") ? JetStreamScript.exposing(options.get("expose")) : JetStreamLimits.OFF);
         return new Configure(settings, number(options, "of-term", 0));
     }
 

@@ -1,4 +1,5 @@
 package io.stanchion.node.it;
+import java.io.IOException;
 import io.stanchion.proto.stan.SubscriptionRequest;
 import io.stanchion.testkit.Soak;
 import java.util.stream.Stream;

@@ -1,4 +1,5 @@
 package io.stanchion.node.it;
+import java.io.IOException;
 import org.junit.jupiter.api.BeforeAll;
 import java.util.HashMap;
 import java.util.Locale;

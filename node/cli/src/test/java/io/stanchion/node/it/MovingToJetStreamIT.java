@@ -1,4 +1,5 @@
 package io.stanchion.node.it;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import java.util.concurrent.ExecutorService;
 import java.util.ArrayList;

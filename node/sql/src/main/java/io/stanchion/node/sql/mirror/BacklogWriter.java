@@ -73,7 +73,7 @@ final class BacklogWriter {
         StoredChannel stored = channels.get(channel.id());
         return stored != null
                 && stored.first == channel.first()
-                && stored.last == channel.last()
+                && stored.last == channel.last() && stored.deleted.equals(channel.deleted())
                 && channel.ownLimits().equals(stored.ownLimits)
                 && channel.consumers().isEmpty();
     }

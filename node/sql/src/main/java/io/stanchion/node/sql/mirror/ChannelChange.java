@@ -1,4 +1,5 @@
 package io.stanchion.node.sql.mirror;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import io.stanchion.node.sql.row.SubscriptionRow;
 import io.stanchion.proto.command.OwnLimitsProto;
@@ -12,6 +13,7 @@ import java.util.Map;
  * @param id in the replicated state
  * @param first {@code last + 1} if the channel is empty
  * @param bytes of all its messages
+  * @param deleted the single messages that JetStream has deleted
  * @param consumers by ID; a deleted consumer has no rows. The rows have no channel ID yet
  */
 record ChannelChange(
@@ -19,17 +21,16 @@ record ChannelChange(
         String name,
         long first,
         long last,
-        long bytes,
-        OwnLimitsProto ownLimits,
+        long bytes, long lastTimestampNanos, SequenceRanges deleted, OwnLimitsProto ownLimits,
         Map<Long, List<SubscriptionRow>> consumers) {
 
     static ChannelChange of(Channel channel, Map<Long, List<SubscriptionRow>> consumers) {
         return new ChannelChange(
                 channel.id(),
                 channel.name(),
-                channel.first(),
+                channel.messages().deleted().nextAbsent(channel.first()),
                 channel.last(),
-                channel.bytes(),
+                channel.bytes(), channel.lastTimestampNanos(), channel.messages().deleted(),
                 channel.ownLimits(),
                 consumers);
     }

@@ -1,4 +1,5 @@
 package io.stanchion.node.sql.mirror;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.node.sql.row.ChannelRow;
@@ -10,7 +11,7 @@ import java.util.List;
 
 /**
  * Adds and deletes the messages of channels, within a budget for each transaction. Wherever the budget ends, the messages of a channel have no
- * gap, and its last sequence has not gone back.
+ * gap except for deleted ones, and its last sequence has not gone back.
  */
 final class MessageCopier {
     private static final long ADDED_BYTES_MAX = 4 << 20;
@@ -54,14 +55,40 @@ final class MessageCopier {
             return false;
         }
         while (stored.last < wanted.last()) {
-            List<Message> page = read(wanted, stored.last + 1);
-            if (page.isEmpty()) {
+            long next = wanted.deleted().nextAbsent(stored.last + 1);
+if (next > wanted.last()) {
+stored.last = wanted.last();
+break;
+}
+List<Message> page = read(wanted, next);
+if (page.isEmpty()) {
                 return false;
             }
             add(page, stored);
         }
-        return tryDeleteBefore(wanted.first(), stored);
-    }
+        deleteSingleMessages(wanted, stored);
+return tryDeleteBefore(wanted.first(), stored);
+}
+
+/** See {@link RowWriter#addPlaceholder}. */
+private void deleteSingleMessages(ChannelChange wanted, StoredChannel stored) throws SQLException {
+SequenceRanges deleted = wanted.deleted();
+for (int i = 0; i < deleted.ranges(); i++) {
+if (!stored.deleted.encloses(deleted.first(i), deleted.last(i))) {
+rows.deleteMessages(stored.id, deleted.first(i), deleted.last(i));
+}
+}
+long placeholder = !stored.isEmpty() && deleted.encloses(stored.last, stored.last) ? stored.last : 0;
+if (stored.placeholder != 0 && stored.placeholder != placeholder) {
+rows.deleteMessages(stored.id, stored.placeholder, stored.placeholder);
+}
+if (placeholder != 0) {
+rows.deleteMessages(stored.id, placeholder, placeholder);
+rows.addPlaceholder(stored.row(), placeholder, wanted.lastTimestampNanos());
+}
+stored.deleted = deleted;
+stored.placeholder = placeholder;
+}
 
     /** Continues behind messages that were trimmed before they were copied. */
     private boolean trySkip(ChannelChange wanted, StoredChannel stored) throws SQLException {
@@ -111,13 +138,13 @@ final class MessageCopier {
 
     /** Returns false if the budget ends first. */
     boolean tryDeleteBefore(long first, StoredChannel stored) throws SQLException {
-        long end = Math.min(first, stored.first + deletionsLeft);
+        long end = Math.min(first, stored.deleted.nextAbsent(stored.first + deletionsLeft));
         if (end > stored.first) {
             rows.flush();
             // With the lower bound, the database need not pass the index entries of rows that were deleted before.
             connection.update(
                     "DELETE FROM Messages WHERE id = ? AND seq >= ? AND seq < ?", stored.id, stored.first, end);
-            deletionsLeft -= end - stored.first;
+            deletionsLeft = Math.max(0, deletionsLeft - (end - stored.first));
             stored.first = end;
             if (stored.isEmpty()) {
                 writeLastSequence(stored);

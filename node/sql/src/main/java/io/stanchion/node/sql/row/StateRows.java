@@ -1,4 +1,5 @@
 package io.stanchion.node.sql.row;
+import io.stanchion.raftsm.model.consumer.JetStreamMember;
 
 import io.stanchion.node.oldstore.UnacknowledgedMessages;
 import io.stanchion.proto.QualifiedName;
@@ -89,7 +90,7 @@ public final class StateRows {
                 .build();
     }
 
-    /** The first member also gets what the leader has prefetched for the group, because the old server knows no such state. */
+    /** The first member also gets what the leader has prefetched for the group, and what JetStream holds, because the old server knows no such state. */
     private static SequenceRanges pending(Consumer consumer, List<Subscription> holders) {
         UnacknowledgedMessages pending = new UnacknowledgedMessages();
         for (Subscription holder : holders) {
@@ -99,6 +100,10 @@ public final class StateRows {
         }
         if (holders.get(0).id() == consumer.members().get(0).id()) {
             pending.addAll(consumer.undelivered());
+JetStreamMember shared = consumer.jetStreamMember();
+if (shared != null) {
+shared.pending().ranges().forEach(range -> pending.addAll(range.span()));
+}
         }
         return pending.upTo(consumer.lastSent());
     }

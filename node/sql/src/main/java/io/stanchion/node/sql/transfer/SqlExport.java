@@ -30,11 +30,7 @@ public final class SqlExport {
     private final PayloadEncryption encryption;
 
     /** What was written for one channel. Without messages, {@code first} is {@code last + 1}. */
-    public record ExportedChannel(String name, long first, long last, int durables) {
-        public long messages() {
-            return last - first + 1;
-        }
-    }
+    public record ExportedChannel(String name, long first, long last, long messages, int durables) {}
 
     public SqlExport(SqlSource target, PayloadEncryption encryption) {
         this.target = target;
@@ -106,7 +102,7 @@ public final class SqlExport {
     /** @param account empty for the home account */
     public static List<Channel> channelsOf(MachineState state, String account) {
         return state.channels().stream()
-                .filter(channel -> QualifiedName.of(channel.name()).account().equals(account))
+                .filter(Channel::hasOwnMessages).filter(channel -> QualifiedName.of(channel.name()).account().equals(account))
                 .toList();
     }
 
@@ -115,11 +111,14 @@ public final class SqlExport {
         ChannelRow row = StateRows.channel(channel, id);
         writer.putChannels(List.of(row));
         writer.addMessages(row, messages, channel.id(), channel.first(), channel.last());
+if (channel.messages().deleted().encloses(channel.last(), channel.last())) {
+writer.addPlaceholder(row, channel.last(), channel.lastTimestampNanos());
+}
         List<SubscriptionRow> durables = new ArrayList<>();
         for (Consumer consumer : channel.consumers()) {
             durables.addAll(StateRows.subscriptions(consumer, id, false));
         }
         writer.putSubscriptions(durables);
-        return new ExportedChannel(row.name(), channel.first(), channel.last(), durables.size());
+        return new ExportedChannel(row.name(), channel.first(), channel.last(), channel.messages().count(), durables.size());
     }
 }

@@ -1,4 +1,5 @@
 package io.stanchion.node.sql.mirror;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +38,7 @@ class LargeMessageCopyIT {
         TestDatabase database = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
         long smallOnAverage = 1_000;
         ChannelChange wanted =
-                new ChannelChange(1, "orders", 1, 20, smallOnAverage, OwnLimitsProto.getDefaultInstance(), Map.of());
+                new ChannelChange(1, "orders", 1, 20, smallOnAverage, 0, SequenceRanges.EMPTY, OwnLimitsProto.getDefaultInstance(), Map.of());
         StoredChannel stored = new StoredChannel(1, "orders", 1, 0);
         try (SqlConnection connection = SqlConnection.open(database.sqlSource(), TIMEOUT_MILLIS);
                 RowWriter rows = new RowWriter(database.sqlSource(), connection.jdbc(), PayloadEncryption.NONE)) {
