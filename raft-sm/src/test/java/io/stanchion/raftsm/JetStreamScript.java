@@ -26,7 +26,7 @@ import io.stanchion.proto.jetstream.ConsumerConfig;
 import java.util.function.LongSupplier;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.PullRequest;
-import io.grpc.Status;
+import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;

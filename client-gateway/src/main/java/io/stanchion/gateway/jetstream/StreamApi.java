@@ -11,6 +11,7 @@ import io.stanchion.gateway.jetstream.json.StreamConfigJson;
 import io.stanchion.gateway.jetstream.json.StreamInfoJson;
 import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -79,13 +80,17 @@ ApiException.refuseIf(!call.context().service().channelAccess().mayCreate(call.c
                         .build());
     }
 
+    /** As in nats-server, a single node reports no cluster in these replies. */
     private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
         StreamInfo info = StreamInfo.newBuilder()
                 .setConfig(config.toBuilder().mergeFrom(reply.getLimits())).setCreatedNanos(reply.getCreatedNanos())
                 .setState(reply.getState())
                 .build();
+        ClusterInfo cluster = call.context().service().cluster().get();
         return StreamInfoJson.of(
-                info, call.context().service().cluster().get(), call.context().domain());
+                info,
+                cluster.getReplicasCount() == 0 ? null : cluster,
+                call.context().domain());
     }
 
     static void info(ApiCall call) throws ApiException {

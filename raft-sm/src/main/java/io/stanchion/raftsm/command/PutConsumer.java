@@ -45,7 +45,7 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
         ConsumerName durable = SharedDurables.durableOf(stream, proto.getName());
 if (known != null && SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
 return refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
-} else if (known != null && known.config().equals(config)) {
+} else if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
             return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
@@ -77,6 +77,13 @@ SharedDurables.create(state, stream, durable, wanted, out);
             members.update(known, wanted, out);
         }
         return Outcome.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
+    }
+
+    /** nats-server compares before it fills in the default threshold of an ephemeral, so it never finds such a request equal. Clients rely on that. */
+    private boolean isCreationOfPlainEphemeral() {
+        return proto.getAction() == PutConsumerProto.Action.CREATE
+                && proto.getConfig().getDurableName().isEmpty()
+                && proto.getConfig().getInactiveThresholdNanos() == 0;
     }
 
     private @Nullable ApiError checkNew(ConsumerRules rules, ConsumerConfig config) {

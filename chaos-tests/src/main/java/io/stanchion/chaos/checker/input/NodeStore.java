@@ -8,6 +8,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
@@ -17,17 +18,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What one node has on its own disk, read while the node is down: no data can come from another node.
  *
  * @param channels without those for dead letters, which hold copies of messages
+ * @param streams those of JetStream, with the messages that are not removed
  * @param deadLetters in the order of their channels
  */
 public record NodeStore(
-        String node, Map<String, StoredChannel> channels, List<StoredMessage> deadLetters, StoredDigest digest) {
+        String node,
+        Map<String, StoredChannel> channels,
+        Map<String, StoredChannel> streams,
+        List<StoredMessage> deadLetters,
+        StoredDigest digest) {
     private static final String DEAD = "dead.";
+    private static final StoredChannel EMPTY = new StoredChannel(1, 0, List.of());
 
     /** Of all that is stored, messages and other state, as of a log index. */
     public record StoredDigest(long index, Digest digest) {}
@@ -49,12 +57,18 @@ public record NodeStore(
 
     public NodeStore {
         channels = Map.copyOf(channels);
+        streams = Map.copyOf(streams);
         deadLetters = List.copyOf(deadLetters);
     }
 
     /** Empty if the node does not have the channel. */
     public StoredChannel channel(String name) {
-        return channels.getOrDefault(name, new StoredChannel(1, 0, List.of()));
+        return channels.getOrDefault(name, EMPTY);
+    }
+
+    /** Empty if the node does not have the stream. */
+    public StoredChannel stream(String name) {
+        return streams.getOrDefault(name, EMPTY);
     }
 
     /**
@@ -63,6 +77,7 @@ public record NodeStore(
     public static NodeStore read(String node, Path dataDirectory) throws IOException {
         AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
         Map<String, StoredChannel> channels = new TreeMap<>();
+        Map<String, StoredChannel> streams = new TreeMap<>();
         List<StoredMessage> deadLetters = new ArrayList<>();
         StoredDigest digest;
         try (Store store = Store.open(dataDirectory, StoreSettings.defaults(), Encryption.off(), fault::set)) {
@@ -72,25 +87,35 @@ public record NodeStore(
                 if (channel.name().equals(LogFiller.CHANNEL)) {
                     continue;
                 }
-                List<StoredMessage> messages = new ArrayList<>();
-                store.runs()
-                        .read(
-                                channel.id(),
-                                channel.first(),
-                                channel.last(),
-                                (sequence, timestamp, record) -> messages.add(new StoredMessage(
-                                        sequence, timestamp, record.size(), stampOf(record.toByteArray()))));
+                StoredChannel stored = read(store, channel, sequence -> true);
                 if (channel.name().startsWith(DEAD)) {
-                    deadLetters.addAll(messages);
+                    deadLetters.addAll(stored.messages());
                 } else {
-                    channels.put(channel.name(), new StoredChannel(channel.first(), channel.last(), messages));
+                    channels.put(channel.name(), stored);
                 }
+            }
+            for (Stream stream : state.streams().all()) {
+                streams.put(stream.config().getName(), read(store, stream.channel(), stream.content()::contains));
             }
         }
         if (fault.get() != null) {
             throw new IOException("the store of node " + node + " can't be read", fault.get());
         }
-        return new NodeStore(node, channels, deadLetters, digest);
+        return new NodeStore(node, channels, streams, deadLetters, digest);
+    }
+
+    /** @param isPresent a run may still hold messages that were removed from a stream */
+    private static StoredChannel read(Store store, Channel channel, LongPredicate isPresent) {
+        List<StoredMessage> messages = new ArrayList<>();
+        store.runs()
+                .read(
+                        channel.id(),
+                        channel.first(),
+                        channel.last(),
+                        (sequence, timestamp, record) -> messages.add(
+                                new StoredMessage(sequence, timestamp, record.size(), stampOf(record.toByteArray()))));
+        messages.removeIf(message -> !isPresent.test(message.sequence()));
+        return new StoredChannel(channel.first(), channel.last(), messages);
     }
 
     private static @Nullable MessageStamp stampOf(byte[] record) {
