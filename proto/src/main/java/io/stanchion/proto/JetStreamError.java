@@ -57,19 +57,25 @@ public enum JetStreamError {
     NEGATIVE_REPLICAS(10133, 0, 400, "replicas count cannot be negative"),
 
     // Channels of NATS Streaming
-CHANNEL_NOT_PERMITTED(10003, 30, 400, "permissions violation for this channel or client ID of NATS Streaming"),
-DURABLE_OF_ANOTHER_USER(10003, 31, 400, "this durable of NATS Streaming belongs to another user"),
-CHANNEL_IN_USE(10050, 30, 500, "clients of NATS Streaming are subscribed to this stream; stop them first"),
-CHANNEL_FIELD_NOT_SUPPORTED(10052, 30, 500, "the stream of a NATS Streaming channel can not change {}"),
-CHANNEL_LIMIT_EXCEEDED(10052, 32, 500, "{} is above the limit of this NATS Streaming channel; an operator can raise it"),
-STREAM_HAS_VIEW(10052, 33, 500, "the NATS Streaming channel {} is a view of this stream; delete it first"),
-CHANNEL_REFUSED(10052, 31, 500, "the NATS Streaming channel of this stream can not be created: {}"),
-CHANNEL_TOO_MANY_GAPS(10057, 30, 500, "a NATS Streaming channel can have {} gaps at most; purge its older messages"),
-CHANNEL_OVERLAPS(10065, 30, 400, "subjects overlap with a NATS Streaming channel; add it to jetstream.expose, and use its stream"),
-DURABLE_FIELD_NOT_SUPPORTED(10012, 30, 500, "the consumer of a NATS Streaming durable can not have {}"),
-DURABLE_IN_USE(10105, 30, 400, "clients of NATS Streaming are subscribed to this durable; stop them first"),
+    CHANNEL_NOT_PERMITTED(10003, 30, 400, "permissions violation for this channel or client ID of NATS Streaming"),
+    DURABLE_OF_ANOTHER_USER(10003, 31, 400, "this durable of NATS Streaming belongs to another user"),
+    CHANNEL_IN_USE(10050, 30, 500, "clients of NATS Streaming are subscribed to this stream; stop them first"),
+    CHANNEL_FIELD_NOT_SUPPORTED(10052, 30, 500, "the stream of a NATS Streaming channel can not change {}"),
+    CHANNEL_LIMIT_EXCEEDED(
+            10052, 32, 500, "{} is above the limit of this NATS Streaming channel; an operator can raise it"),
+    STREAM_HAS_VIEW(10052, 33, 500, "the NATS Streaming channel {} is a view of this stream; delete it first"),
+    CHANNEL_REFUSED(10052, 31, 500, "the NATS Streaming channel of this stream can not be created: {}"),
+    CHANNEL_TOO_MANY_GAPS(
+            10057, 30, 500, "a NATS Streaming channel can have {} gaps at most; purge its older messages"),
+    CHANNEL_OVERLAPS(
+            10065,
+            30,
+            400,
+            "subjects overlap with a NATS Streaming channel; add it to jetstream.expose, and use its stream"),
+    DURABLE_FIELD_NOT_SUPPORTED(10012, 30, 500, "the consumer of a NATS Streaming durable can not have {}"),
+    DURABLE_IN_USE(10105, 30, 400, "clients of NATS Streaming are subscribed to this durable; stop them first"),
 
-// Messages
+    // Messages
     NO_MESSAGE_FOUND(10037, 0, 404, "no message found"),
     SEQUENCE_NOT_FOUND(10043, 0, 400, "sequence {} not found"),
     MESSAGE_TOO_LARGE(10054, 0, 400, "message size exceeds maximum allowed"),

@@ -61,10 +61,10 @@ public record LargeRecord(long dataId, int dataBytes, ByteString reply) {
         dataHead[0] = DATA_TAG;
         Varints.write(dataBytes, dataHead, 1);
         return StreamRecords.withoutStreamFields(reply).concat(ByteString.copyFrom(dataHead));
-}
+    }
 
-/** The bytes that follow the data: the subject and the headers of a message of JetStream. */
-public ByteString suffix() {
-return reply.substring(StreamRecords.withoutStreamFields(reply).size());
-}
+    /** The bytes that follow the data: the subject and the headers of a message of JetStream. */
+    public ByteString suffix() {
+        return reply.substring(StreamRecords.withoutStreamFields(reply).size());
+    }
 }

@@ -74,8 +74,10 @@ public final class StanErrors {
                 "stan: memory limit reached: " + refusal.getArguments(0) + " has used up its share, with "
                         + refusal.getArguments(1) + " of " + refusal.getArguments(2)
                         + " bytes; delete unused durables or channels, or raise streaming.max_memory and the heap";
-            case REFUSED_BY_STREAM -> "stan: the channel is a part of the JetStream stream " + refusal.getArguments(0) + ": " + refusal.getArguments(1);
-case NONE -> "";
+            case REFUSED_BY_STREAM ->
+                "stan: the channel is a part of the JetStream stream " + refusal.getArguments(0) + ": "
+                        + refusal.getArguments(1);
+            case NONE -> "";
             case UNRECOGNIZED -> "stan: refused for a reason that this version does not know";
         };
     }

@@ -1,8 +1,8 @@
 package io.stanchion.proto;
-import com.google.protobuf.UnsafeByteOperations;
-import java.util.ArrayList;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,17 +21,17 @@ public final class StreamRecords {
     private static final int LENGTH_BITS_MAX = 28;
 
     /** A header block must not exceed 64 KB. */
-private static final int REPLY_BYTES_MAX = 32 << 10;
+    private static final int REPLY_BYTES_MAX = 32 << 10;
 
-private static final ByteString REPLY_HEADER = ByteString.copyFromUtf8("NATS/1.0\r\nStan-Reply: ");
-private static final ByteString END_OF_HEADERS = ByteString.copyFromUtf8("\r\n\r\n");
+    private static final ByteString REPLY_HEADER = ByteString.copyFromUtf8("NATS/1.0\r\nStan-Reply: ");
+    private static final ByteString END_OF_HEADERS = ByteString.copyFromUtf8("\r\n\r\n");
 
-private final ByteString bytes;
+    private final ByteString bytes;
     private final Records records;
     private int position;
     private int replyStart;
-private int replyBytes;
-private int subjectStart;
+    private int replyBytes;
+    private int subjectStart;
     private int subjectBytes;
     private int headersStart;
     private int headersBytes;
@@ -76,51 +76,54 @@ private int subjectStart;
             throw new IllegalArgumentException("a malformed record of " + record.size() + " bytes");
         }
         return new Fields(
-one.subject(),
-one.replyBytes > 0 ? one.replyAsHeaders() : record.substring(one.headersStart, one.headersStart + one.headersBytes),
-record.substring(one.dataStart, one.dataStart + one.dataBytes));
-}
+                one.subject(),
+                one.replyBytes > 0
+                        ? one.replyAsHeaders()
+                        : record.substring(one.headersStart, one.headersStart + one.headersBytes),
+                record.substring(one.dataStart, one.dataStart + one.dataBytes));
+    }
 
-/** Only a message of NATS Streaming has a reply subject, and it has no headers. The subject can be any bytes. */
-private ByteString replyAsHeaders() {
-byte[] reply = bytes.substring(replyStart, replyStart + Math.min(replyBytes, REPLY_BYTES_MAX)).toByteArray();
-for (int i = 0; i < reply.length; i++) {
-reply[i] = reply[i] == '\r' || reply[i] == '\n' ? (byte) ' ' : reply[i];
-}
-return ByteString.copyFrom(List.of(REPLY_HEADER, ByteString.copyFrom(reply), END_OF_HEADERS));
-}
+    /** Only a message of NATS Streaming has a reply subject, and it has no headers. The subject can be any bytes. */
+    private ByteString replyAsHeaders() {
+        byte[] reply = bytes.substring(replyStart, replyStart + Math.min(replyBytes, REPLY_BYTES_MAX))
+                .toByteArray();
+        for (int i = 0; i < reply.length; i++) {
+            reply[i] = reply[i] == '\r' || reply[i] == '\n' ? (byte) ' ' : reply[i];
+        }
+        return ByteString.copyFrom(List.of(REPLY_HEADER, ByteString.copyFrom(reply), END_OF_HEADERS));
+    }
 
-/** Adds a subject to each record in a run of NATS Streaming, so that a stream can store it. */
-public static ByteString withSubject(ByteString run, ByteString subject) {
-ByteString field = field(SUBJECT_TAG, subject);
-List<ByteString> parts = new ArrayList<>();
-for (Records walk = new Records(run); walk.next(); ) {
-parts.add(Records.of(run.substring(walk.start(), walk.end()).concat(field)));
-}
-return UnsafeByteOperations.unsafeWrap(ByteString.copyFrom(parts).toByteArray());
-}
+    /** Adds a subject to each record in a run of NATS Streaming, so that a stream can store it. */
+    public static ByteString withSubject(ByteString run, ByteString subject) {
+        ByteString field = field(SUBJECT_TAG, subject);
+        List<ByteString> parts = new ArrayList<>();
+        for (Records walk = new Records(run); walk.next(); ) {
+            parts.add(Records.of(run.substring(walk.start(), walk.end()).concat(field)));
+        }
+        return UnsafeByteOperations.unsafeWrap(ByteString.copyFrom(parts).toByteArray());
+    }
 
     /**
- * The fields 3 and 4 of a stored record, which are all that NATS Streaming may show. Accepts the same records as {@link #parse}.
- * Allocates nothing if there are no other fields.
- */
-public static ByteString withoutStreamFields(ByteString record) {
-int end = 0;
-while (end < record.size() && (record.byteAt(end) == REPLY_TAG || record.byteAt(end) == DATA_TAG)) {
-int length = 0;
-int shift = 0;
-byte b;
-do {
-b = ++end < record.size() ? record.byteAt(end) : 0;
-length |= (b & 0x7f) << shift;
-shift += 7;
-} while (b < 0);
-end += 1 + length;
-}
-return end < record.size() && record.byteAt(end) == SUBJECT_TAG ? record.substring(0, end) : record;
-}
+     * The fields 3 and 4 of a stored record, which are all that NATS Streaming may show. Accepts the same records as {@link #parse}.
+     * Allocates nothing if there are no other fields.
+     */
+    public static ByteString withoutStreamFields(ByteString record) {
+        int end = 0;
+        while (end < record.size() && (record.byteAt(end) == REPLY_TAG || record.byteAt(end) == DATA_TAG)) {
+            int length = 0;
+            int shift = 0;
+            byte b;
+            do {
+                b = ++end < record.size() ? record.byteAt(end) : 0;
+                length |= (b & 0x7f) << shift;
+                shift += 7;
+            } while (b < 0);
+            end += 1 + length;
+        }
+        return end < record.size() && record.byteAt(end) == SUBJECT_TAG ? record.substring(0, end) : record;
+    }
 
-/** Returns the number of records in a run; -1 if one is malformed or has no subject. */
+    /** Returns the number of records in a run; -1 if one is malformed or has no subject. */
     public static int count(ByteString run) {
         StreamRecords walk = new StreamRecords(run);
         int count = 0;
@@ -154,7 +157,7 @@ return end < record.size() && record.byteAt(end) == SUBJECT_TAG ? record.substri
         headersStart = start;
         dataStart = start;
         replyBytes = 0;
-subjectBytes = 0;
+        subjectBytes = 0;
         headersBytes = 0;
         dataBytes = 0;
         position = start;
@@ -173,9 +176,9 @@ subjectBytes = 0;
                 headersStart = position;
                 headersBytes = length;
             } else if (tag == REPLY_TAG) {
-replyStart = position;
-replyBytes = length;
-} else {
+                replyStart = position;
+                replyBytes = length;
+            } else {
                 return false;
             }
             position += length;

@@ -1,63 +1,63 @@
 package io.stanchion.raftsm;
-import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
-import java.util.TreeMap;
-import java.util.Locale;
-import io.stanchion.proto.jetstream.ConsumerQuery;
-import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.stream.DeleteStreamProto;
-import io.stanchion.raftsm.effect.Effect;
-import org.jspecify.annotations.Nullable;
-import java.nio.charset.StandardCharsets;
-import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.model.MachineState;
-import java.util.stream.LongStream;
-import io.stanchion.proto.stream.PublishConditions;
-import io.stanchion.raftsm.delivery.jetstream.Destination;
-import com.google.protobuf.ByteString;
-import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.proto.jetstream.DeleteConsumerProto;
-import java.util.List;
-import java.util.Map;
-import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
-import io.stanchion.proto.stream.StreamCommand;
-import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.proto.jetstream.PutConsumerProto;
-import io.stanchion.proto.jetstream.ConsumerConfig;
-import java.util.function.LongSupplier;
-import io.stanchion.proto.jetstream.ConsumerInfo;
-import io.stanchion.proto.jetstream.PullRequest;
-import io.stanchion.raftsm.delivery.jetstream.Status;
-import io.stanchion.proto.Records;
-import io.stanchion.proto.jetstream.Advisory;
-import io.stanchion.raftsm.model.limits.JetStreamLimits;
-import io.stanchion.proto.jetstream.ConsumerRequest;
-import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
-import io.stanchion.proto.stream.PurgeProto;
-import io.stanchion.proto.stream.PublishProto;
-import io.stanchion.proto.jetstream.ConsumerLimits;
-import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.stream.UnstoredRecords;
-import io.stanchion.proto.jetstream.Query;
-import io.stanchion.raftsm.model.consumer.ConsumerScan;
-import io.stanchion.raftsm.delivery.jetstream.ScanResult;
-import io.stanchion.proto.jetstream.QueryReply;
-import java.util.ArrayDeque;
-import io.stanchion.proto.command.JetStreamSettings;
-import java.util.ArrayList;
-import io.stanchion.proto.jetstream.ApiError;
-import io.stanchion.raftsm.model.stream.Work;
-import io.stanchion.raftsm.model.stream.StreamContent;
-import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
-import io.stanchion.proto.StreamRecords;
-import io.stanchion.raftsm.delivery.Dispatchers;
-import java.util.Queue;
-import io.stanchion.proto.jetstream.ConsumerCommandReply;
-import io.stanchion.proto.SubjectFilter;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.ConsumerCommandReply;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.ConsumerLimits;
+import io.stanchion.proto.jetstream.ConsumerQuery;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.PullRequest;
+import io.stanchion.proto.jetstream.PutConsumerProto;
+import io.stanchion.proto.jetstream.Query;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.DeleteStreamProto;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.PurgeProto;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.proto.stream.UnstoredRecords;
+import io.stanchion.raftsm.delivery.Dispatchers;
+import io.stanchion.raftsm.delivery.jetstream.Destination;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
+import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
+import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
+import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
+import io.stanchion.raftsm.delivery.jetstream.ScanResult;
+import io.stanchion.raftsm.delivery.jetstream.Status;
+import io.stanchion.raftsm.effect.Effect;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.consumer.ConsumerScan;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.stream.StreamContent;
+import io.stanchion.raftsm.model.stream.Work;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lines of a scenario that are about JetStream, and the leader's JetStream consumers for one term.
@@ -86,7 +86,13 @@ final class JetStreamScript implements JetStreamSink {
     private final Map<Long, Long> timers = new TreeMap<>();
 
     /** @param log applies a command, and passes its effects to the leader */
-    JetStreamScript(Supplier<MachineState> state, Dispatchers leader, long term, LongSupplier nowNanos, Function<CommandProto, ReplyProto> log, StringBuilder sent) {
+    JetStreamScript(
+            Supplier<MachineState> state,
+            Dispatchers leader,
+            long term,
+            LongSupplier nowNanos,
+            Function<CommandProto, ReplyProto> log,
+            StringBuilder sent) {
         this.state = state;
         this.nowNanos = nowNanos;
         this.log = log;
@@ -96,7 +102,11 @@ final class JetStreamScript implements JetStreamSink {
 
     /** @param patterns separated by commas */
     static JetStreamLimits exposing(String patterns) {
-        return new JetStreamLimits(JetStreamSettings.newBuilder().setEnabled(true).setHomeAccount(ACCOUNT).addAllExpose(List.of(patterns.split(",", -1))).build());
+        return new JetStreamLimits(JetStreamSettings.newBuilder()
+                .setEnabled(true)
+                .setHomeAccount(ACCOUNT)
+                .addAllExpose(List.of(patterns.split(",", -1)))
+                .build());
     }
 
     void follow(Effect effect) {
@@ -117,7 +127,9 @@ final class JetStreamScript implements JetStreamSink {
             while (!tasks.isEmpty()) {
                 tasks.remove().run();
             }
-            List<Long> due = timers.keySet().stream().filter(member -> timers.get(member) <= nowNanos.getAsLong()).toList();
+            List<Long> due = timers.keySet().stream()
+                    .filter(member -> timers.get(member) <= nowNanos.getAsLong())
+                    .toList();
             due.forEach(timers::remove);
             due.forEach(member -> tasks.add(() -> consumers.onTimer(member)));
         } while (!tasks.isEmpty());
@@ -125,11 +137,18 @@ final class JetStreamScript implements JetStreamSink {
 
     String run(List<String> words) {
         Map<String, String> options = new TreeMap<>();
-        words.stream().filter(word -> word.contains("=")).map(word -> word.split("=", 2)).forEach(pair -> options.put(pair[0], pair[1]));
+        words.stream()
+                .filter(word -> word.contains("="))
+                .map(word -> word.split("=", 2))
+                .forEach(pair -> options.put(pair[0], pair[1]));
         String stream = words.size() > 1 ? words.get(1) : "";
         String argument = words.size() > 2 ? words.get(2) : "";
-        StreamCommand.Builder command = StreamCommand.newBuilder().setAccount(ACCOUNT).setName(stream);
-        ConsumerRequest.Builder request = ConsumerRequest.newBuilder().setStream(stream).setConsumer(argument).setRestrictedUser(options.getOrDefault("user", ""));
+        StreamCommand.Builder command =
+                StreamCommand.newBuilder().setAccount(ACCOUNT).setName(stream);
+        ConsumerRequest.Builder request = ConsumerRequest.newBuilder()
+                .setStream(stream)
+                .setConsumer(argument)
+                .setRestrictedUser(options.getOrDefault("user", ""));
         return switch (words.get(0)) {
             case "create" -> apply(command.setCreate(config(stream, argument, options)));
             case "update" -> apply(command.setUpdate(config(stream, argument, options)));
@@ -138,11 +157,21 @@ final class JetStreamScript implements JetStreamSink {
             case "purge" -> apply(command.setPurge(PurgeProto.newBuilder().setKeep(number(options, "keep", 0))));
             case "remove" -> apply(command.setDelete(DeleteStreamProto.getDefaultInstance()));
             case "show" -> show(state.get().streams().get(ACCOUNT, stream));
-            case "streams" -> state.get().streams().all().stream().map(each -> each.config().getName()).toList().toString();
+            case "streams" ->
+                state.get().streams().all().stream()
+                        .map(each -> each.config().getName())
+                        .toList()
+                        .toString();
             case "put" -> apply(CommandProto.newBuilder().setPutConsumer(put(stream, argument, options)));
-            case "drop" -> apply(CommandProto.newBuilder().setDeleteConsumer(DeleteConsumerProto.newBuilder().setAccount(ACCOUNT).setStream(stream).setName(argument)));
+            case "drop" ->
+                apply(CommandProto.newBuilder()
+                        .setDeleteConsumer(DeleteConsumerProto.newBuilder()
+                                .setAccount(ACCOUNT)
+                                .setStream(stream)
+                                .setName(argument)));
             case "pull" -> request(request.setPull(PullRequest.newBuilder().setBatch(Long.parseLong(words.get(3)))));
-            case "ack" -> request(request.addAllAcked(Script.ranges(words.get(3)).toPairs()));
+            case "ack" ->
+                request(request.addAllAcked(Script.ranges(words.get(3)).toPairs()));
             case "info" -> info(stream, argument);
             case "timers" -> "ok";
             default -> throw new IllegalArgumentException("what is " + words + "?");
@@ -159,7 +188,8 @@ final class JetStreamScript implements JetStreamSink {
                 .setName(name)
                 .clearSubjects()
                 .addAllSubjects(List.of(subjects.split(",", -1)))
-                .setRetention(StreamConfig.Retention.valueOf(options.getOrDefault("retention", "limits").toUpperCase(Locale.ROOT)))
+                .setRetention(StreamConfig.Retention.valueOf(
+                        options.getOrDefault("retention", "limits").toUpperCase(Locale.ROOT)))
                 .setMaxMsgs(number(options, "max-msgs", -1))
                 .setSealed(options.containsKey("sealed"))
                 .setDuplicateWindowNanos(Script.nanos("120s"))
@@ -167,11 +197,14 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     private static PublishProto.Builder publish(String subject, Map<String, String> options) {
-        PublishConditions.Builder conditions = PublishConditions.newBuilder().setMessageId(ByteString.copyFromUtf8(options.getOrDefault("id", "")));
+        PublishConditions.Builder conditions =
+                PublishConditions.newBuilder().setMessageId(ByteString.copyFromUtf8(options.getOrDefault("id", "")));
         if (options.containsKey("expect")) {
             conditions.setExpectedLastSubjectSequence(number(options, "expect", 0));
         }
-        return PublishProto.newBuilder().setRecords(Records.of(StreamRecords.of(ByteString.copyFromUtf8(subject), ByteString.EMPTY, DATA))).addConditions(conditions);
+        return PublishProto.newBuilder()
+                .setRecords(Records.of(StreamRecords.of(ByteString.copyFromUtf8(subject), ByteString.EMPTY, DATA)))
+                .addConditions(conditions);
     }
 
     private static PutConsumerProto.Builder put(String stream, String name, Map<String, String> options) {
@@ -182,7 +215,8 @@ final class JetStreamScript implements JetStreamSink {
                 .setConfig(ConsumerConfig.newBuilder()
                         .setName(name)
                         .setDurableName(name)
-                        .setAckPolicy(ConsumerConfig.AckPolicy.valueOf("ACK_" + options.getOrDefault("ack", "explicit").toUpperCase(Locale.ROOT)))
+                        .setAckPolicy(ConsumerConfig.AckPolicy.valueOf(
+                                "ACK_" + options.getOrDefault("ack", "explicit").toUpperCase(Locale.ROOT)))
                         .setAckWaitNanos(Script.nanos("30s"))
                         .setMaxDeliver(-1)
                         .setMaxWaiting(512)
@@ -190,12 +224,16 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     private String apply(StreamCommand.Builder command) {
-        StreamReply reply = log.apply(CommandProto.newBuilder().setStream(command).build()).getStream();
-        UnstoredRecords unstored = reply.getExceptionsCount() == 0 ? UnstoredRecords.getDefaultInstance() : reply.getExceptions(0);
+        StreamReply reply =
+                log.apply(CommandProto.newBuilder().setStream(command).build()).getStream();
+        UnstoredRecords unstored =
+                reply.getExceptionsCount() == 0 ? UnstoredRecords.getDefaultInstance() : reply.getExceptions(0);
         if (reply.hasError() || unstored.hasError()) {
             return text(reply.hasError() ? reply.getError() : unstored.getError());
         } else if (command.hasPublish()) {
-            return unstored.getDuplicateOf() > 0 ? "duplicate of " + unstored.getDuplicateOf() : "seq=" + reply.getFirstSequence();
+            return unstored.getDuplicateOf() > 0
+                    ? "duplicate of " + unstored.getDuplicateOf()
+                    : "seq=" + reply.getFirstSequence();
         }
         return command.hasPurge() ? "purged " + reply.getPurged() : reply.getExisted() ? "was there" : "ok";
     }
@@ -210,7 +248,8 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     private String request(ConsumerRequest.Builder request) {
-        consumers.onRequest(ACCOUNT, request.build(), reply -> sent.append(reply.getNoResponders() ? " | no responders" : ""));
+        consumers.onRequest(
+                ACCOUNT, request.build(), reply -> sent.append(reply.getNoResponders() ? " | no responders" : ""));
         return "ok";
     }
 
@@ -220,19 +259,27 @@ final class JetStreamScript implements JetStreamSink {
         }
         StreamContent content = stream.content();
         return content.messages() + " of at most " + stream.config().getMaxMsgs() + ": "
-                + content.matches(SubjectFilter.ALL, 1, content.last(), Integer.MAX_VALUE, Work.unlimited()).ranges() + " | consumers " + stream.consumers().count();
+                + content.matches(SubjectFilter.ALL, 1, content.last(), Integer.MAX_VALUE, Work.unlimited())
+                        .ranges() + " | consumers " + stream.consumers().count();
     }
 
     private String info(String stream, String consumer) {
         List<QueryReply> replies = new ArrayList<>();
-        consumers.query(ACCOUNT, Query.newBuilder().setStream(stream).setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer)).build(), replies::add);
+        consumers.query(
+                ACCOUNT,
+                Query.newBuilder()
+                        .setStream(stream)
+                        .setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer))
+                        .build(),
+                replies::add);
         runUntilIdle();
         if (replies.get(0).hasError()) {
             return text(replies.get(0).getError());
         }
         ConsumerInfo info = replies.get(0).getConsumers(0);
-        return "floor=" + info.getAckFloor().getStreamSeq() + " unacknowledged=" + info.getNumAckPending() + " undelivered=" + info.getNumPending()
-                + " window=" + info.getConfig().getMaxAckPending();
+        return "floor=" + info.getAckFloor().getStreamSeq() + " unacknowledged=" + info.getNumAckPending()
+                + " undelivered=" + info.getNumPending() + " window="
+                + info.getConfig().getMaxAckPending();
     }
 
     @Override
@@ -242,7 +289,8 @@ final class JetStreamScript implements JetStreamSink {
 
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
-        String[] tokens = new String(message.ackSubject(), 0, message.ackSubjectLength(), StandardCharsets.UTF_8).split("\\.", -1);
+        String[] tokens = new String(message.ackSubject(), 0, message.ackSubjectLength(), StandardCharsets.UTF_8)
+                .split("\\.", -1);
         sent.append(" | pulled ").append(tokens[5]).append(tokens[4].equals("1") ? "" : " deliveries=" + tokens[4]);
     }
 

@@ -1,12 +1,11 @@
 package io.stanchion.raftsm;
-import io.stanchion.raftsm.delivery.SkippedMessages;
-import io.stanchion.proto.command.CommandProto;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.ChannelLimitsProto;
+import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.DeadLetterReply;
 import io.stanchion.proto.command.ImportReply;
 import io.stanchion.proto.command.LimitReply;
@@ -22,6 +21,7 @@ import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.ExhaustedMessage;
+import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.Channel;
@@ -53,7 +53,7 @@ import java.util.stream.Collectors;
  * unsent 1 / sent 1                          what is delivered to subscription 1 waits for a connection / does not wait any more
  * wait 30s                                   moves the clock
  * term 2                                     a new leader, which has not taken over yet
-  * show orders
+ * show orders
  * js pull orders alice:d 2                   see {@link JetStreamScript}
  * </pre>
  */
@@ -75,7 +75,7 @@ final class Scenario {
     private ScriptedSink outlet = new ScriptedSink();
     private int deliveriesMax;
     private Dispatchers leader = newLeader();
-private JetStreamScript jetStream = newJetStream();
+    private JetStreamScript jetStream = newJetStream();
 
     /** @param restoring the machine is thrown away and restored from the store after each line */
     Scenario(boolean restoring) {
@@ -90,16 +90,22 @@ private JetStreamScript jetStream = newJetStream();
     }
 
     private JetStreamScript newJetStream() {
-return new JetStreamScript(() -> state, leader, term, () -> now, command -> {
-List<Effect> effects = new ArrayList<>();
-ReplyProto reply = apply(command, effects);
-effects.forEach(this::follow);
-effects.forEach(effect -> outlet.text.append(text(effect)));
-return reply;
-}, outlet.text);
-}
+        return new JetStreamScript(
+                () -> state,
+                leader,
+                term,
+                () -> now,
+                command -> {
+                    List<Effect> effects = new ArrayList<>();
+                    ReplyProto reply = apply(command, effects);
+                    effects.forEach(this::follow);
+                    effects.forEach(effect -> outlet.text.append(text(effect)));
+                    return reply;
+                },
+                outlet.text);
+    }
 
-String play(String text) {
+    String play(String text) {
         List<String> lines = new ArrayList<>();
         for (String line : text.lines().toList()) {
             lines.add(line.isBlank() || line.startsWith("#") ? line : play(line, line.split("\\s*->", -1)[0]));
@@ -136,12 +142,12 @@ String play(String text) {
                 term = Long.parseLong(words[1]);
                 outlet = new ScriptedSink();
                 leader = newLeader();
-jetStream = newJetStream();
-}
-case "js" -> {
-return jetStream.run(List.of(words).subList(1, words.length)) + sent();
-}
-case "deliveries-max" -> {
+                jetStream = newJetStream();
+            }
+            case "js" -> {
+                return jetStream.run(List.of(words).subList(1, words.length)) + sent();
+            }
+            case "deliveries-max" -> {
                 deliveriesMax = Integer.parseInt(words[1]);
                 leader.onLimitChanged();
             }
@@ -194,9 +200,9 @@ case "deliveries-max" -> {
             script.subscribed(id);
             if (!paused) {
                 // A JetStream member needs the subscription beside which it is added.
-if (effects.stream().noneMatch(Effect.JetStreamMemberChanged.class::isInstance)) {
-effects.removeIf(effect -> effect instanceof Effect.MemberChanged);
-}
+                if (effects.stream().noneMatch(Effect.JetStreamMemberChanged.class::isInstance)) {
+                    effects.removeIf(effect -> effect instanceof Effect.MemberChanged);
+                }
                 apply(new StartDelivery(id, ""), effects);
             }
         }
@@ -222,10 +228,10 @@ effects.removeIf(effect -> effect instanceof Effect.MemberChanged);
             leader.onMessages(changed.channelId(), changed.firstStored(), changed.lastStored());
         } else if (effect instanceof Effect.ChannelDeleted deleted) {
             leader.onChannelDeleted(deleted.channelId());
-} else if (effect instanceof Effect.MessagesDeleted deleted) {
-new SkippedMessages(leader).onDeleted(deleted.channelId(), deleted.deleted());
-}
-jetStream.follow(effect);
+        } else if (effect instanceof Effect.MessagesDeleted deleted) {
+            new SkippedMessages(leader).onDeleted(deleted.channelId(), deleted.deleted());
+        }
+        jetStream.follow(effect);
     }
 
     /** What the leader has sent. It also starts whom it should, and reports. */
@@ -238,12 +244,12 @@ jetStream.follow(effect);
             effects.forEach(this::follow);
         }
         jetStream.runUntilIdle();
-while (isReporting && !leader.dirtyConsumers().isEmpty()) {
+        while (isReporting && !leader.dirtyConsumers().isEmpty()) {
             ReportProgressProto report = leader.dirtyConsumers().next();
             apply(new ReportProgress(report.getTerm(), report.getConsumersList()), new ArrayList<>());
             leader.onReported(report);
             deadLetter();
-jetStream.runUntilIdle();
+            jetStream.runUntilIdle();
         }
         return outlet.take();
     }
@@ -271,10 +277,10 @@ jetStream.runUntilIdle();
     }
 
     private ReplyProto apply(Command command, List<Effect> effects) {
-return apply(Commands.encode(command), effects);
-}
+        return apply(Commands.encode(command), effects);
+    }
 
-private ReplyProto apply(CommandProto command, List<Effect> effects) {
+    private ReplyProto apply(CommandProto command, List<Effect> effects) {
         index++;
         Batch batch = Batch.newBuilder()
                 .setGateway("a")
@@ -324,11 +330,11 @@ private ReplyProto apply(CommandProto command, List<Effect> effects) {
         }
 
         @Override
-public void deliverMatches(long consumer, Delivery d) {
-text.append(" | look up sub=").append(d.subscription()).append(' ').append(d.span());
-}
+        public void deliverMatches(long consumer, Delivery d) {
+            text.append(" | look up sub=").append(d.subscription()).append(' ').append(d.span());
+        }
 
-@Override
+        @Override
         public long endPrefetch(long subscription) {
             return 0; // a script has no prefetch buffers
         }

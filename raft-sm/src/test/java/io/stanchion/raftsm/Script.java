@@ -1,12 +1,13 @@
 package io.stanchion.raftsm;
-import io.stanchion.raftsm.model.limits.JetStreamLimits;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.Records;
 import io.stanchion.proto.command.ChannelLimitsProto;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
+import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.command.Append;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
@@ -40,9 +41,11 @@ import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.SubscriptionOptions;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,9 +55,10 @@ import java.util.TreeMap;
  *
  * <pre>
  * configure max-messages=3 replace-durable=true orders.*:max-messages=5
-  * configure expose=orders,jobs.*             turns JetStream on, and exposes these channels
+ * configure expose=orders,jobs.*             turns JetStream on, and exposes these channels
  * connect alice conn=c1 replaces=1           a session; its heartbeat inbox is hb.alice
  * publish bob*2,conn:c1 orders size=10       one run: two messages of bob, one of the session with connection ID c1
+ * publish bob orders data=x                  a well-formed record, as a stream needs it
  * publish operator:root orders               an operator publishes
  * subscribe alice orders durable=d group=g max-in-flight=1 ack-wait=30s start=seq:5 inbox=i paused
  *                                            answered and started, unless paused; the n-th ack inbox is ack.n
@@ -203,7 +207,8 @@ final class Script {
                 options.containsKey("replace-durable"),
                 options.containsKey("ack-wait-millis"),
                 number(options, "max-memory", 0),
-                options.containsKey("partitioning"), options.containsKey("expose") ? JetStreamScript.exposing(options.get("expose")) : JetStreamLimits.OFF);
+                options.containsKey("partitioning"),
+                options.containsKey("expose") ? JetStreamScript.exposing(options.get("expose")) : JetStreamLimits.OFF);
         return new Configure(settings, number(options, "of-term", 0));
     }
 
@@ -242,6 +247,13 @@ final class Script {
             list.add(new Append.Publisher(
                     connId, name, count, name.startsWith("operator:"), Login.ANONYMOUS, 0, 0, epoch));
             total += count;
+        }
+        if (options.containsKey("data")) {
+            ByteString record = MsgProto.newBuilder()
+                    .setData(ByteString.copyFromUtf8(options.get("data")))
+                    .build()
+                    .toByteString();
+            return new Append(channel, list, ByteString.copyFrom(Collections.nCopies(total, Records.of(record))));
         }
         return new Append(channel, list, records(total, (int) number(options, "size", 5)));
     }

@@ -35,16 +35,16 @@ public interface StreamingGuard {
         }
 
         @Override
-public boolean mayPublish(Permissions user, String channel) {
-return user.areAll();
-}
+        public boolean mayPublish(Permissions user, String channel) {
+            return user.areAll();
+        }
 
-@Override
-public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
-return user.areAll();
-}
+        @Override
+        public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
+            return user.areAll();
+        }
 
-@Override
+        @Override
         public @Nullable Subject exclusiveSubject() {
             return null;
         }
@@ -66,12 +66,12 @@ return user.areAll();
     boolean allowsDelivery(Permissions permissions, Recipient recipient);
 
     /** Whether a user may publish to this channel. JetStream asks before it lets a user write to the stream of a channel. */
-boolean mayPublish(Permissions user, String channel);
+    boolean mayPublish(Permissions user, String channel);
 
-/** The same for reading, in this queue group; empty for none. */
-boolean maySubscribe(Permissions user, String channel, String queueGroup);
+    /** The same for reading, in this queue group; empty for none. */
+    boolean maySubscribe(Permissions user, String channel, String queueGroup);
 
-/** The subject of connect requests, if no other streaming server may answer there; null for a partition. */
+    /** The subject of connect requests, if no other streaming server may answer there; null for a partition. */
     @Nullable
     Subject exclusiveSubject();
 }

@@ -1,11 +1,11 @@
 package io.stanchion.gateway.jetstream;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 import io.stanchion.gateway.jetstream.reply.ReplyAddress;
 import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.proto.Login;
@@ -43,7 +43,7 @@ final class AckBatch {
     private final String consumer;
     private final Login login;
     private final Charge charge;
-private final boolean isPermitted;
+    private final boolean isPermitted;
     private final ConsumerRequest.Builder request = ConsumerRequest.newBuilder();
     private final List<Answer> answers = new ArrayList<>();
     private long[] plain = new long[4];
@@ -58,8 +58,8 @@ private final boolean isPermitted;
         this.consumer = consumer;
         this.login = sender.login();
         this.charge = context.newCharge(sender);
-this.isPermitted = context.channelAccess().mayConsume(sender.permissions(), stream, consumer);
-request.setRestrictedUser(ChannelAccess.restrictedUser(login, sender.permissions(), consumer));
+        this.isPermitted = context.channelAccess().mayConsume(sender.permissions(), stream, consumer);
+        request.setRestrictedUser(ChannelAccess.restrictedUser(login, sender.permissions(), consumer));
     }
 
     /** The open batch of this thread. The caller adds one ack, and then calls {@link #sendAllSoon}. */
@@ -119,10 +119,10 @@ request.setRestrictedUser(ChannelAccess.restrictedUser(login, sender.permissions
     }
 
     private void send() {
-if (!isPermitted) {
-charge.release();
-return;
-}
+        if (!isPermitted) {
+            charge.release();
+            return;
+        }
         Arrays.sort(plain, 0, plainCount);
         int next = 0;
         while (next < plainCount) {

@@ -1,5 +1,4 @@
 package io.stanchion.gateway.jetstream;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
@@ -7,6 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.FlatJson;
@@ -52,11 +52,11 @@ final class ApiCall {
     private final @Nullable ReplyAddress replyTo;
     private final Login login;
     private final Permissions permissions;
-    
-/** Unlike {@link #permissions}, none for a client of another account. */
-private final Permissions channelPermissions;
 
-private final long source;
+    /** Unlike {@link #permissions}, none for a client of another account. */
+    private final Permissions channelPermissions;
+
+    private final long source;
     private final @Nullable LinkSender link;
     private final long linkEpoch;
     private final Charge charge;
@@ -77,7 +77,7 @@ private final long source;
         this.login = sender.login();
         this.permissions = SubjectAccess.permissionsOf(sender);
         this.channelPermissions = sender.permissions();
-this.source = sender.source();
+        this.source = sender.source();
         this.link = Caller.linkOf(request);
         this.linkEpoch = link == null ? 0 : link.epoch();
         this.charge = service.newCharge(sender);
@@ -149,15 +149,15 @@ this.source = sender.source();
     }
 
     Permissions channelPermissions() {
-return channelPermissions;
-}
+        return channelPermissions;
+    }
 
-/** See {@link ChannelAccess#restrictedUser}. */
-String restrictedUser(String consumer) {
-return ChannelAccess.restrictedUser(login, channelPermissions, consumer);
-}
+    /** See {@link ChannelAccess#restrictedUser}. */
+    String restrictedUser(String consumer) {
+        return ChannelAccess.restrictedUser(login, channelPermissions, consumer);
+    }
 
-long source() {
+    long source() {
         return source;
     }
 

@@ -1,16 +1,16 @@
 package io.stanchion.gateway.jetstream;
-import io.stanchion.gateway.core.Permissions;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.publish.StreamCapture;
@@ -108,20 +108,21 @@ final class ApiSubjects {
     }
 
     /** {@code STREAM.LIST} shows the information about all streams, so it is no secret for one. */
-private static boolean isAllowedOnChannel(ApiCall call) {
-ChannelAccess access = call.context().service().channelAccess();
-Permissions user = call.channelPermissions();
-return switch (call.endpoint()) {
-case ACCOUNT_INFO, STREAM_NAMES, STREAM_LIST, STREAM_INFO -> true;
-case STREAM_CREATE -> true; // its configuration decides
-case MESSAGE_GET, CONSUMER_NAMES, CONSUMER_LIST -> access.mayRead(user, call.stream());
-case CONSUMER_CREATE, DURABLE_CREATE, CONSUMER_INFO, CONSUMER_DELETE -> access.mayConsume(user, call.stream(), call.consumer());
-default -> access.mayManage(user, call.stream());
-};
-}
+    private static boolean isAllowedOnChannel(ApiCall call) {
+        ChannelAccess access = call.context().service().channelAccess();
+        Permissions user = call.channelPermissions();
+        return switch (call.endpoint()) {
+            case ACCOUNT_INFO, STREAM_NAMES, STREAM_LIST, STREAM_INFO -> true;
+            case STREAM_CREATE -> true; // its configuration decides
+            case MESSAGE_GET, CONSUMER_NAMES, CONSUMER_LIST -> access.mayRead(user, call.stream());
+            case CONSUMER_CREATE, DURABLE_CREATE, CONSUMER_INFO, CONSUMER_DELETE ->
+                access.mayConsume(user, call.stream(), call.consumer());
+            default -> access.mayManage(user, call.stream());
+        };
+    }
 
-private static void handle(ApiCall call) throws ApiException {
-ApiException.refuseIf(!isAllowedOnChannel(call), JetStreamError.CHANNEL_NOT_PERMITTED);
+    private static void handle(ApiCall call) throws ApiException {
+        ApiException.refuseIf(!isAllowedOnChannel(call), JetStreamError.CHANNEL_NOT_PERMITTED);
         switch (call.endpoint()) {
             case ACCOUNT_INFO -> ClusterApi.accountInfo(call);
             case STREAM_STEP_DOWN, CONSUMER_STEP_DOWN -> ClusterApi.stepDown(call);

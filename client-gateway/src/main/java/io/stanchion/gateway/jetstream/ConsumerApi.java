@@ -51,8 +51,10 @@ final class ConsumerApi {
                 withSubjectNames(call, request.config.toProto()),
                 service.settings().get());
         // Without a name in the subject, the body can have one.
-refuseIf(!service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()), JetStreamError.CHANNEL_NOT_PERMITTED);
-Recipient recipient = config.getDeliverSubject().isEmpty()
+        refuseIf(
+                !service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()),
+                JetStreamError.CHANNEL_NOT_PERMITTED);
+        Recipient recipient = config.getDeliverSubject().isEmpty()
                 ? Recipient.ofJetStream(call.login(), false)
                 : SubjectAccess.recipient(call.login(), call.permissions(), Subject.of(config.getDeliverSubject()));
         put(
@@ -67,7 +69,8 @@ Recipient recipient = config.getDeliverSubject().isEmpty()
                         .setConfig(config)
                         .setAction(actionOf(request.action))
                         .setRequester(recipient.toRequester())
-                        .setSource(call.source()).setRestrictedUser(call.restrictedUser(config.getName())));
+                        .setSource(call.source())
+                        .setRestrictedUser(call.restrictedUser(config.getName())));
     }
 
     /** Permissions are written against the name and the filter in the subject, so the body must not name others. */
@@ -159,8 +162,9 @@ Recipient recipient = config.getDeliverSubject().isEmpty()
         DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder()
                 .setAccount(call.context().service().account())
                 .setStream(call.stream())
-                .setName(call.consumer()).setRestrictedUser(call.restrictedUser(call.consumer()));
-call.append(CommandProto.newBuilder().setDeleteConsumer(delete), applied -> {
+                .setName(call.consumer())
+                .setRestrictedUser(call.restrictedUser(call.consumer()));
+        call.append(CommandProto.newBuilder().setDeleteConsumer(delete), applied -> {
             if (applied.getConsumer().hasError()) {
                 throw new ApiException(applied.getConsumer().getError());
             }

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.jetstream;
-import io.stanchion.gateway.core.Sender;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
@@ -51,12 +51,12 @@ final class DirectGets {
             return;
         }
         int dot = path.indexOf('.');
-String stream = dot < 0 ? path : path.substring(0, dot);
-Sender sender = Objects.requireNonNull(request.sender());
-if (!context.channelAccess().mayRead(sender.permissions(), stream)) {
-responses.sendStatus(replyTo, Responses.CHANNEL_NOT_PERMITTED);
-return;
-}
+        String stream = dot < 0 ? path : path.substring(0, dot);
+        Sender sender = Objects.requireNonNull(request.sender());
+        if (!context.channelAccess().mayRead(sender.permissions(), stream)) {
+            responses.sendStatus(replyTo, Responses.CHANNEL_NOT_PERMITTED);
+            return;
+        }
         try {
             MessageSelection selection = select(Headers.smallBodyOf(request), dot < 0 ? "" : path.substring(dot + 1));
             if (selection.isEmpty()) {

@@ -1,12 +1,12 @@
 package io.stanchion.gateway.jetstream;
-import io.stanchion.gateway.service.ExposedChannels;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.proto.Login;
@@ -27,14 +27,15 @@ public record JetStreamContext(
         LeaderCalls leader,
         Timers timers,
         Supplier<JetStreamSettings> settings,
-        Supplier<ClusterInfo> cluster, ExposedChannels exposed,
+        Supplier<ClusterInfo> cluster,
+        ExposedChannels exposed,
         JetStreamResources resources) {
 
     ChannelAccess channelAccess() {
-return new ChannelAccess(router, exposed);
-}
+        return new ChannelAccess(router, exposed);
+    }
 
-LeaderRequest.Builder newRequest(Login login) {
+    LeaderRequest.Builder newRequest(Login login) {
         return LeaderRequest.newBuilder().setAccount(account).setUser(login.user());
     }
 

@@ -52,7 +52,8 @@ public final class JetStreamService implements AutoCloseable {
                 refusals,
                 responses,
                 context.resources().publishers(),
-                context.resources().traffic(), context.channelAccess());
+                context.resources().traffic(),
+                context.channelAccess());
     }
 
     /** Tells the clients of an account without JetStream so, until the result is closed. */

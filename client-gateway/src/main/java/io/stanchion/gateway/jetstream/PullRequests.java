@@ -1,11 +1,10 @@
 package io.stanchion.gateway.jetstream;
-import io.stanchion.gateway.core.Sender;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
-import java.util.Objects;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 import io.stanchion.gateway.jetstream.config.Names;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.FlatJson;
@@ -19,6 +18,7 @@ import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.PullRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Reads pull requests and passes them to the leader, which sends the messages. This class sends only the statuses that the leader cannot know.
@@ -55,11 +55,11 @@ final class PullRequests {
 
     void pull(Message request, ReplyAddress inbox, String stream, String consumer, byte[] body) {
         Sender sender = Objects.requireNonNull(request.sender());
-if (!context.channelAccess().mayConsume(sender.permissions(), stream, consumer)) {
-responses.sendStatus(inbox, Responses.CHANNEL_NOT_PERMITTED);
-return;
-}
-PullRequest.Builder pull;
+        if (!context.channelAccess().mayConsume(sender.permissions(), stream, consumer)) {
+            responses.sendStatus(inbox, Responses.CHANNEL_NOT_PERMITTED);
+            return;
+        }
+        PullRequest.Builder pull;
         try {
             pull = read(body);
         } catch (ApiException e) {
@@ -75,7 +75,8 @@ PullRequest.Builder pull;
         LeaderRequest call = context.newRequest(inbox.recipient().login())
                 .setConsumer(ConsumerRequest.newBuilder()
                         .setStream(stream)
-                        .setConsumer(consumer).setRestrictedUser(ChannelAccess.restrictedUser(sender.login(), sender.permissions(), consumer))
+                        .setConsumer(consumer)
+                        .setRestrictedUser(ChannelAccess.restrictedUser(sender.login(), sender.permissions(), consumer))
                         .setPull(pull))
                 .build();
         Subject subject = request.subject();

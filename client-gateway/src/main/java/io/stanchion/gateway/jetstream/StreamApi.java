@@ -1,5 +1,4 @@
 package io.stanchion.gateway.jetstream;
-import io.stanchion.proto.JetStreamError;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.jetstream.config.Names;
@@ -10,6 +9,7 @@ import io.stanchion.gateway.jetstream.json.Paging;
 import io.stanchion.gateway.jetstream.json.StreamConfigJson;
 import io.stanchion.gateway.jetstream.json.StreamInfoJson;
 import io.stanchion.gateway.jetstream.json.Success;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ListQuery;
@@ -34,7 +34,9 @@ final class StreamApi {
 
     static void create(ApiCall call) throws ApiException {
         StreamConfig config = rules(call).forCreate(call.stream(), StreamConfigJson.read(call.body()));
-ApiException.refuseIf(!call.context().service().channelAccess().mayCreate(call.channelPermissions(), config), JetStreamError.CHANNEL_NOT_PERMITTED);
+        ApiException.refuseIf(
+                !call.context().service().channelAccess().mayCreate(call.channelPermissions(), config),
+                JetStreamError.CHANNEL_NOT_PERMITTED);
         call.append(
                 StreamCommand.newBuilder().setCreate(config),
                 reply -> call.afterCatalogUpdate(updated -> {
@@ -83,7 +85,8 @@ ApiException.refuseIf(!call.context().service().channelAccess().mayCreate(call.c
     /** As in nats-server, a single node reports no cluster in these replies. */
     private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
         StreamInfo info = StreamInfo.newBuilder()
-                .setConfig(config.toBuilder().mergeFrom(reply.getLimits())).setCreatedNanos(reply.getCreatedNanos())
+                .setConfig(config.toBuilder().mergeFrom(reply.getLimits()))
+                .setCreatedNanos(reply.getCreatedNanos())
                 .setState(reply.getState())
                 .build();
         ClusterInfo cluster = call.context().service().cluster().get();

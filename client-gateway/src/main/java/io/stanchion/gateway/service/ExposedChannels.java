@@ -1,4 +1,5 @@
 package io.stanchion.gateway.service;
+
 import org.jspecify.annotations.Nullable;
 
 /** What JetStream has made of the channels of one account, as far as this node knows. Names are without the account. Thread-safe. */

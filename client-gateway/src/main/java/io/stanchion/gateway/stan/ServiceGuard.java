@@ -84,16 +84,16 @@ final class ServiceGuard implements StreamingGuard {
     }
 
     @Override
-public boolean mayPublish(Permissions user, String channel) {
-return authorizer.mayPublish(user, channel);
-}
+    public boolean mayPublish(Permissions user, String channel) {
+        return authorizer.mayPublish(user, channel);
+    }
 
-@Override
-public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
-return authorizer.maySubscribe(user, channel, queueGroup);
-}
+    @Override
+    public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
+        return authorizer.maySubscribe(user, channel, queueGroup);
+    }
 
-@Override
+    @Override
     public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
         String channel = QualifiedName.of(recipient.channel()).name();
         String ackInbox = recipient.ackInbox();

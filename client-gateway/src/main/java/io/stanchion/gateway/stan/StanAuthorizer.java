@@ -1,5 +1,4 @@
 package io.stanchion.gateway.stan;
-import io.stanchion.gateway.service.ExposedChannels;
 
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Message;
@@ -7,6 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.service.ExposedChannels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class StanAuthorizer {
     private static final Subject EVERYTHING = Subject.of(">");
 
-private final String publishes;
+    private final String publishes;
     private final Subject subscribes;
     private final DeadLetterOrigins deadLetters;
-private final ExposedChannels exposed;
+    private final ExposedChannels exposed;
 
     StanAuthorizer(StanSubjects subjects, DeadLetterOrigins deadLetters, ExposedChannels exposed) {
-this.exposed = exposed;
+        this.exposed = exposed;
         this.publishes = subjects.publishes() + ".";
         this.subscribes = Subject.of(subjects.subscribes());
         this.deadLetters = deadLetters;
@@ -46,18 +46,20 @@ this.exposed = exposed;
 
     /** @param channel from the payload, which need not be the channel in the subject of the request */
     boolean mayPublish(Permissions user, String channel) {
-return user.areAll() || (mayPublishInStreaming(user, channel) && mayPublishInJetStream(user, channel));
-}
+        return user.areAll() || (mayPublishInStreaming(user, channel) && mayPublishInJetStream(user, channel));
+    }
 
-private boolean mayPublishInJetStream(Permissions user, String channel) {
-if (!exposed.isExposed(channel)) {
-return true;
-}
-Subject subject = Subject.of(channel);
-return exposed.viewedStream(channel) == null ? !deniesByName(user.publish(), subject) : user.publish().permits(subject);
-}
+    private boolean mayPublishInJetStream(Permissions user, String channel) {
+        if (!exposed.isExposed(channel)) {
+            return true;
+        }
+        Subject subject = Subject.of(channel);
+        return exposed.viewedStream(channel) == null
+                ? !deniesByName(user.publish(), subject)
+                : user.publish().permits(subject);
+    }
 
-private boolean mayPublishInStreaming(Permissions user, String channel) {
+    private boolean mayPublishInStreaming(Permissions user, String channel) {
         ChannelPermissions channels = user.channels();
         if (channels == null) {
             return user.publish().permits(Subject.of(publishes + channel));
@@ -67,30 +69,32 @@ private boolean mayPublishInStreaming(Permissions user, String channel) {
 
     /** @param queueGroup empty for none */
     boolean maySubscribe(Permissions user, String channel, String queueGroup) {
-return user.areAll() || (maySubscribeInStreaming(user, channel, queueGroup) && mayReadInJetStream(user, channel));
-}
+        return user.areAll()
+                || (maySubscribeInStreaming(user, channel, queueGroup) && mayReadInJetStream(user, channel));
+    }
 
-/** An exposed channel stores the messages of its subject. A subscription to a view is like a consumer with that filter. */
-private boolean mayReadInJetStream(Permissions user, String channel) {
-if (!exposed.isExposed(channel)) {
-return true;
-}
-String stream = exposed.viewedStream(channel);
-return !deniesByName(user.subscribe(), Subject.of(channel))
- && (stream == null || user.publish().permits(Subject.of("$JS.API.CONSUMER.CREATE." + stream + ".*." + channel)));
-}
+    /** An exposed channel stores the messages of its subject. A subscription to a view is like a consumer with that filter. */
+    private boolean mayReadInJetStream(Permissions user, String channel) {
+        if (!exposed.isExposed(channel)) {
+            return true;
+        }
+        String stream = exposed.viewedStream(channel);
+        return !deniesByName(user.subscribe(), Subject.of(channel))
+                && (stream == null
+                        || user.publish().permits(Subject.of("$JS.API.CONSUMER.CREATE." + stream + ".*." + channel)));
+    }
 
-/** A denial of all subjects only says that the user has no use for plain NATS. */
-private static boolean deniesByName(SubjectRules rules, Subject subject) {
-for (SubjectRules.Entry entry : rules.deny()) {
-if (!entry.pattern().equals(EVERYTHING) && entry.pattern().matches(subject)) {
-return true;
-}
-}
-return false;
-}
+    /** A denial of all subjects only says that the user has no use for plain NATS. */
+    private static boolean deniesByName(SubjectRules rules, Subject subject) {
+        for (SubjectRules.Entry entry : rules.deny()) {
+            if (!entry.pattern().equals(EVERYTHING) && entry.pattern().matches(subject)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
-private boolean maySubscribeInStreaming(Permissions user, String channel, String queueGroup) {
+    private boolean maySubscribeInStreaming(Permissions user, String channel, String queueGroup) {
         ChannelPermissions channels = user.channels();
         if (channels == null) {
             return user.publish().permits(subscribes);

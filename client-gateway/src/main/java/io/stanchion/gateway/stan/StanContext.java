@@ -1,10 +1,10 @@
 package io.stanchion.gateway.stan;
-import io.stanchion.gateway.service.ExposedChannels;
 
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Requests;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.service.AckSink;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.logging.SubscriptionNames;
 import java.util.function.BooleanSupplier;
@@ -24,11 +24,13 @@ public record StanContext(
         AckSink acks,
         SessionView sessions,
         SubscriptionNames names,
-        DeadLetterOrigins deadLetters, ExposedChannels exposed,
+        DeadLetterOrigins deadLetters,
+        ExposedChannels exposed,
         BooleanSupplier allNodesConnected) {
     /** A copy with another log. */
     public StanContext with(ReplicatedLog other) {
-        return new StanContext(bus, requests, timers, other, acks, sessions, names, deadLetters, exposed, allNodesConnected);
+        return new StanContext(
+                bus, requests, timers, other, acks, sessions, names, deadLetters, exposed, allNodesConnected);
     }
 
     /**
@@ -44,6 +46,9 @@ public record StanContext(
                 new AccountLog(account, log),
                 acks,
                 new AccountSessions(account, sessions),
-                names, deadLetters, exposed, allNodesConnected);
+                names,
+                deadLetters,
+                exposed,
+                allNodesConnected);
     }
 }

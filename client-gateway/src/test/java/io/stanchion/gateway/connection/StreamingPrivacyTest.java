@@ -48,16 +48,16 @@ class StreamingPrivacyTest {
             }
 
             @Override
-public boolean mayPublish(Permissions user, String channel) {
-return user.areAll();
-}
+            public boolean mayPublish(Permissions user, String channel) {
+                return user.areAll();
+            }
 
-@Override
-public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
-return user.areAll();
-}
+            @Override
+            public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
+                return user.areAll();
+            }
 
-@Override
+            @Override
             public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
                 return !recipient.channel().equals("revoked");
             }

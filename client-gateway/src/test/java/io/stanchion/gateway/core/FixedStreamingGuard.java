@@ -26,16 +26,16 @@ public record FixedStreamingGuard(List<Subject> requests, Subject exclusiveSubje
     }
 
     @Override
-public boolean mayPublish(Permissions user, String channel) {
-return user.areAll();
-}
+    public boolean mayPublish(Permissions user, String channel) {
+        return user.areAll();
+    }
 
-@Override
-public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
-return user.areAll();
-}
+    @Override
+    public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
+        return user.areAll();
+    }
 
-@Override
+    @Override
     public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
         return true;
     }

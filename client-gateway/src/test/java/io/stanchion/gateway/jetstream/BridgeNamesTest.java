@@ -1,22 +1,24 @@
 package io.stanchion.gateway.jetstream;
-import io.stanchion.proto.bridge.BridgeNames;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.util.Map;
-import io.stanchion.proto.command.JetStreamSettings;
-import io.stanchion.proto.bridge.Exposure;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.stanchion.proto.QualifiedName;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.bridge.BridgeNames;
 import io.stanchion.proto.bridge.BridgeNames.Durable;
+import io.stanchion.proto.bridge.Exposure;
+import io.stanchion.proto.command.JetStreamSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BridgeNamesTest {
     @ParameterizedTest
-    @CsvSource({"orders, orders", "orders.eu.new, orders:eu:new", "a:b, a=3Ab", "a=3Ab, a=3D3Ab", "a\\b.ü, a=5Cb:=C3=BC"})
+    @CsvSource({"orders, orders", "orders.eu.new, orders:eu:new", "a:b, a=3Ab", "a=3Ab, a=3D3Ab", "a\\b.ü, a=5Cb:=C3=BC"
+    })
     void shouldNameAStreamSoThatItsChannelCanBeTold(String channel, String stream) {
         assertThat(BridgeNames.streamOf(channel)).isEqualTo(stream);
         assertThat(BridgeNames.channelOf(stream)).isEqualTo(channel);
@@ -53,9 +55,14 @@ class BridgeNamesTest {
 
     @Test
     void shouldExposeChannelsByAccountButNeverInboxesOrServices() {
-        Exposure exposure = new Exposure(JetStreamSettings.newBuilder().setHomeAccount("SHOP").addExpose(">").addExpose("LAB/a.*").build());
+        Exposure exposure = new Exposure(JetStreamSettings.newBuilder()
+                .setHomeAccount("SHOP")
+                .addExpose(">")
+                .addExpose("LAB/a.*")
+                .build());
 
-        assertThat(Stream.of("orders", "LAB/a.b", "LAB/b", "OTHER/a.b", "_INBOX.x", "$JS.API.INFO", "a b").filter(name -> exposure.includes(QualifiedName.of(name))))
+        assertThat(Stream.of("orders", "LAB/a.b", "LAB/b", "OTHER/a.b", "_INBOX.x", "$JS.API.INFO", "a b")
+                        .filter(name -> exposure.includes(QualifiedName.of(name))))
                 .containsExactly("orders", "LAB/a.b");
         assertThat(exposure.qualify("SHOP", "orders")).hasToString("orders");
     }

@@ -1,5 +1,4 @@
 package io.stanchion.gateway.jetstream;
-import io.stanchion.gateway.service.ExposedChannels;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -11,6 +10,7 @@ import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.Publication;
 import io.stanchion.gateway.service.StreamLog;
@@ -66,7 +66,8 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
                         .setEnabled(true)
                         .setDomain("hub")
                         .build(),
-                () -> ClusterInfo.newBuilder().setLeader("n1").build(), ExposedChannels.NONE,
+                () -> ClusterInfo.newBuilder().setLeader("n1").build(),
+                ExposedChannels.NONE,
                 resources));
         service.start();
         router.subscribe(Subject.of(INBOX), null, Scope.CLUSTER, message -> {

@@ -1,5 +1,4 @@
 package io.stanchion.gateway.stan;
-import io.stanchion.gateway.service.ExposedChannels;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -20,6 +19,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
@@ -85,7 +85,8 @@ public final class ServiceFixture {
                         log,
                         new KnownSessions(),
                         ackInbox -> null,
-                        channel -> List.of(), ExposedChannels.NONE,
+                        channel -> List.of(),
+                        ExposedChannels.NONE,
                         () -> allNodesInTouch),
                 counters);
         service.start();

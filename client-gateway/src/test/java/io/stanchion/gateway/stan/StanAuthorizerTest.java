@@ -1,11 +1,11 @@
 package io.stanchion.gateway.stan;
-import io.stanchion.gateway.service.ExposedChannels;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.service.ExposedChannels;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,7 +20,8 @@ class StanAuthorizerTest {
 
     private final StanAuthorizer rights = new StanAuthorizer(
             new StanSubjects("cid", StanSubjects.DISCOVER_PREFIX),
-            channel -> DEAD_LETTERS.getOrDefault(channel, List.of()), ExposedChannels.NONE);
+            channel -> DEAD_LETTERS.getOrDefault(channel, List.of()),
+            ExposedChannels.NONE);
 
     private static SubjectRules allow(String... subjects) {
         return new SubjectRules(entries(subjects), List.of());

@@ -1,13 +1,14 @@
 package io.stanchion.proto.bridge;
-import java.util.stream.Collectors;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+
 import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
-import java.security.MessageDigest;
-import java.util.List;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The names under which JetStream shows channels and durables. They are valid in all client libraries, and no two channels or durables
@@ -47,7 +48,8 @@ public final class BridgeNames {
 
     /** The name of a channel's stream: {@code orders.eu} becomes {@code orders:eu}. */
     public static String streamOf(String channel) {
-        String name = Arrays.stream(channel.split("\\.", -1)).map(BridgeNames::escape).collect(Collectors.joining(SEPARATOR));
+        String name =
+                Arrays.stream(channel.split("\\.", -1)).map(BridgeNames::escape).collect(Collectors.joining(SEPARATOR));
         return name.length() <= LENGTH_MAX ? name : HASHED + hash(channel);
     }
 
@@ -69,12 +71,16 @@ public final class BridgeNames {
         if (parts.size() < 2 || parts.contains("")) {
             return null;
         }
-        Durable durable = parts.size() == 2 ? new Durable(parts.get(0), parts.get(1), "") : new Durable("", parts.get(1), parts.get(2));
+        Durable durable = parts.size() == 2
+                ? new Durable(parts.get(0), parts.get(1), "")
+                : new Durable("", parts.get(1), parts.get(2));
         return consumer.equals(durable.consumerName()) ? durable : null;
     }
 
     private static List<String> partsOf(String name) {
-        return Arrays.stream(name.split(SEPARATOR, -1)).map(BridgeNames::unescape).toList();
+        return Arrays.stream(name.split(SEPARATOR, -1))
+                .map(BridgeNames::unescape)
+                .toList();
     }
 
     private static String escape(String part) {

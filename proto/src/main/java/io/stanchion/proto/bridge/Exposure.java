@@ -1,11 +1,12 @@
 package io.stanchion.proto.bridge;
-import java.util.stream.Collectors;
-import java.util.TreeMap;
+
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.command.JetStreamSettings;
-import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.command.JetStreamSettings;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Which channels JetStream shows as streams, by the setting {@code jetstream.expose}. Immutable. */
 public final class Exposure {
@@ -18,7 +19,8 @@ public final class Exposure {
         homeAccount = settings.getHomeAccount();
         settings.getExposeList().stream()
                 .map(QualifiedName::of)
-                .collect(Collectors.groupingBy(this::accountOf, Collectors.mapping(QualifiedName::name, Collectors.toList())))
+                .collect(Collectors.groupingBy(
+                        this::accountOf, Collectors.mapping(QualifiedName::name, Collectors.toList())))
                 .forEach((account, patterns) -> filters.put(account, SubjectFilter.of(patterns)));
     }
 
@@ -51,6 +53,8 @@ public final class Exposure {
      * inboxes or the requests to a service.
      */
     public static boolean canInclude(String channel) {
-        return !channel.startsWith("_") && !channel.startsWith("$") && channel.chars().allMatch(c -> c > ' ');
+        return !channel.startsWith("_")
+                && !channel.startsWith("$")
+                && channel.chars().allMatch(c -> c > ' ');
     }
 }

@@ -1,8 +1,4 @@
 package io.stanchion.raftsm.command;
-import java.util.ArrayDeque;
-import java.util.SortedMap;
-import io.stanchion.raftsm.model.bridge.Bridge;
-import java.util.Deque;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
@@ -19,10 +15,14 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.bridge.Bridge;
 import io.stanchion.raftsm.model.producer.LinkAssignments;
 import io.stanchion.raftsm.model.producer.PublishFence;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +78,8 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
         int index = 0;
         for (Publisher publisher : publishers) {
             ClientSession session = publisher.session(state);
-            Refusal why = checkPublisher(publisher, session, target != null && !target.isView(), state, context.timeNanos());
+            Refusal why =
+                    checkPublisher(publisher, session, target != null && !target.isView(), state, context.timeNanos());
             if (why == null && target == null) {
                 target = state.openChannel(channel, creator(session), context.index(), out);
             }
@@ -91,13 +92,13 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
         }
         if (target != null && stored > 0) {
             ByteString accepted = stored == index ? records : without(refused);
-if (target.isView()) {
-addRefusals(refused, index, new Bridge(state).append(target, stored, accepted, out));
-} else {
-target.append(stored, accepted, out);
-}
-}
-return refused.getRefusedCount() == 0
+            if (target.isView()) {
+                addRefusals(refused, index, new Bridge(state).append(target, stored, accepted, out));
+            } else {
+                target.append(stored, accepted, out);
+            }
+        }
+        return refused.getRefusedCount() == 0
                 ? Outcome.of(out)
                 : Outcome.of(ReplyProto.newBuilder().setAppend(refused).build(), out);
     }
@@ -114,11 +115,7 @@ return refused.getRefusedCount() == 0
 
     /** Returns why the messages of a publisher are refused, or null. The fence comes last, so that only a stored message moves it. */
     private @Nullable Refusal checkPublisher(
-            Publisher publisher,
-            @Nullable ClientSession session,
-            boolean isOpen,
-            MachineState state,
-            long nowNanos) {
+            Publisher publisher, @Nullable ClientSession session, boolean isOpen, MachineState state, long nowNanos) {
         if (!state.linkAssignments().admits(publisher.linkEpoch())) {
             return LINK_REASSIGNED; // first, because any other refusal would be sent to the client
         }
@@ -143,19 +140,21 @@ return refused.getRefusedCount() == 0
     }
 
     /** @param ofStream by the index among the records that were not refused before */
-private static void addRefusals(AppendReply.Builder refused, int count, SortedMap<Integer, Refusal> ofStream) {
-Deque<RefusedRecord> earlier = new ArrayDeque<>(refused.getRefusedList());
-refused.clearRefused();
-int passed = 0;
-for (int i = 0; i < count; i++) {
-Refusal why = !earlier.isEmpty() && earlier.element().getIndex() == i ? earlier.remove().getRefusal() : ofStream.get(passed++);
-if (why != null) {
-refuse(refused, i, 1, why);
-}
-}
-}
+    private static void addRefusals(AppendReply.Builder refused, int count, SortedMap<Integer, Refusal> ofStream) {
+        Deque<RefusedRecord> earlier = new ArrayDeque<>(refused.getRefusedList());
+        refused.clearRefused();
+        int passed = 0;
+        for (int i = 0; i < count; i++) {
+            Refusal why = !earlier.isEmpty() && earlier.element().getIndex() == i
+                    ? earlier.remove().getRefusal()
+                    : ofStream.get(passed++);
+            if (why != null) {
+                refuse(refused, i, 1, why);
+            }
+        }
+    }
 
-private ByteString without(AppendReply.Builder refused) {
+    private ByteString without(AppendReply.Builder refused) {
         List<ByteString> accepted = new ArrayList<>();
         Records walk = new Records(records);
         int index = 0;

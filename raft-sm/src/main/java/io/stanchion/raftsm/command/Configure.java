@@ -4,6 +4,7 @@ import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.bridge.Bridge;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 
 /**
@@ -23,6 +24,7 @@ public record Configure(ReplicatedSettings settings, long term) implements Comma
             state.configure(settings, out);
             closeSessionsOutsideOfPartition(state, out);
         }
+        new Bridge(state).configure(out);
         state.enforceLimits(out);
         return Outcome.of(out);
     }

@@ -1,12 +1,7 @@
 package io.stanchion.raftsm.command;
-import io.stanchion.raftsm.model.stream.ChannelConfigs;
-import io.stanchion.raftsm.model.limits.ChannelLimits;
-import io.stanchion.raftsm.model.bridge.Bridge;
-import java.util.Objects;
-import io.stanchion.proto.StanErrors;
-import io.stanchion.raftsm.model.stream.ChannelStream;
 
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -16,8 +11,13 @@ import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.bridge.Bridge;
+import io.stanchion.raftsm.model.limits.ChannelLimits;
+import io.stanchion.raftsm.model.stream.ChannelConfigs;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.model.stream.Streams;
+import java.util.Objects;
 
 /** Creates a stream. Creating it again with the same configuration succeeds, and changes nothing. */
 public record CreateStream(String account, StreamConfig config, Owner creator) implements Command {
@@ -34,13 +34,13 @@ public record CreateStream(String account, StreamConfig config, Owner creator) i
         ApiError error =
                 state.streams().check(account, null, config, state.settings().jetStream());
         Bridge bridge = new Bridge(state);
-error = error != null ? error : bridge.check(account, null, config);
-String channel = bridge.channelFor(account, config);
-if (error != null) {
-return StreamReplies.error(error);
-} else if (channel != null) {
-return createChannel(channel, context, state);
-}
+        error = error != null ? error : bridge.check(account, null, config);
+        String channel = bridge.channelFor(account, config);
+        if (error != null) {
+            return StreamReplies.error(error);
+        } else if (channel != null) {
+            return createChannel(channel, context, state);
+        }
         long cost = MemoryCost.ofChannel(Streams.channelName(account, config.getName()), creator.user())
                 + MemoryCost.ofStream(config);
         Refusal refusal = state.budget().refusal(creator, cost);
@@ -51,21 +51,24 @@ return createChannel(channel, context, state);
         return StreamReplies.of(StreamReplies.describe(created).build(), out);
     }
 
-/** A program of JetStream may start before the first client of NATS Streaming has used the channel. */
-private Outcome createChannel(String name, ApplyContext context, MachineState state) {
-ChannelLimits limits = state.limitsOf(name);
-ApiError error = ChannelConfigs.check(ChannelConfigs.withLimits(config, limits), config, limits);
-Owner owner = Owner.of(name, creator.user(), creator.source());
-Refusal refusal = state.channelRefusal(name, owner);
-refusal = refusal != null ? refusal : state.budget().refusal(owner, MemoryCost.ofStream(config));
-if (error != null || refusal != null) {
-return StreamReplies.error(error != null ? error : JetStreamError.CHANNEL_REFUSED.with(StanErrors.of(Objects.requireNonNull(refusal))));
-}
-EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-if (!(state.openChannel(name, owner, context.index(), out).stream() instanceof ChannelStream created)) {
-return StreamReplies.error(JetStreamError.CHANNEL_OVERLAPS.toProto()); // it exists, and is no stream
-}
-new Bridge(state).update(created, config, out);
-return StreamReplies.of(StreamReplies.describe(created).build(), out);
-}
+    /** A program of JetStream may start before the first client of NATS Streaming has used the channel. */
+    private Outcome createChannel(String name, ApplyContext context, MachineState state) {
+        ChannelLimits limits = state.limitsOf(name);
+        ApiError error = ChannelConfigs.check(ChannelConfigs.withLimits(config, limits), config, limits);
+        Owner owner = Owner.of(name, creator.user(), creator.source());
+        Refusal refusal = state.channelRefusal(name, owner);
+        refusal = refusal != null ? refusal : state.budget().refusal(owner, MemoryCost.ofStream(config));
+        if (error != null || refusal != null) {
+            return StreamReplies.error(
+                    error != null
+                            ? error
+                            : JetStreamError.CHANNEL_REFUSED.with(StanErrors.of(Objects.requireNonNull(refusal))));
+        }
+        EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
+        if (!(state.openChannel(name, owner, context.index(), out).stream() instanceof ChannelStream created)) {
+            return StreamReplies.error(JetStreamError.CHANNEL_OVERLAPS.toProto()); // it exists, and is no stream
+        }
+        new Bridge(state).update(created, config, out);
+        return StreamReplies.of(StreamReplies.describe(created).build(), out);
+    }
 }

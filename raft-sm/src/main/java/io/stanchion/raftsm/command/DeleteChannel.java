@@ -31,9 +31,8 @@ public record DeleteChannel(String channel, long channelId, boolean force) imple
         if (!users.isEmpty() && !force) {
             return refusal(users);
         }
-        RemovalReply.Builder removed = RemovalReply.newBuilder()
-                .setMessages(known.messages().count())
-                .addAllClientIds(users);
+        RemovalReply.Builder removed =
+                RemovalReply.newBuilder().setMessages(known.messages().count()).addAllClientIds(users);
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         state.deleteChannel(known, out);
         return Outcome.of(ReplyProto.newBuilder().setRemoval(removed).build(), out);

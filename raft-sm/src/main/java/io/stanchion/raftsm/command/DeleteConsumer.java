@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.command;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
@@ -10,6 +9,7 @@ import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 import io.stanchion.raftsm.model.stream.Stream;
 
 /** Deletes a JetStream consumer, at the request of a client or because the leader has found it inactive. */
@@ -28,16 +28,16 @@ public record DeleteConsumer(DeleteConsumerProto proto) implements Command {
             return PutConsumer.refused(JetStreamError.CONSUMER_NOT_FOUND.toProto());
         }
         if (SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
-return PutConsumer.refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
-} else if (known.isShared() && known.consumer().offlineMember() == null) {
-return PutConsumer.refused(JetStreamError.DURABLE_IN_USE.toProto());
-}
-EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-if (known.isShared()) {
-state.subscriptions().delete(known.consumer(), out);
-} else {
-members.delete(known, out);
-}
+            return PutConsumer.refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
+        } else if (known.isShared() && known.consumer().offlineMember() == null) {
+            return PutConsumer.refused(JetStreamError.DURABLE_IN_USE.toProto());
+        }
+        EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
+        if (known.isShared()) {
+            state.subscriptions().delete(known.consumer(), out);
+        } else {
+            members.delete(known, out);
+        }
         return Outcome.of(PutConsumer.reply(ConsumerCommandReply.newBuilder()), out);
     }
 }

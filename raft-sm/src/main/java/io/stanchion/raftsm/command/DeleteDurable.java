@@ -9,9 +9,7 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EffectCollector;
-import io.stanchion.raftsm.model.EndReason;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.Subscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

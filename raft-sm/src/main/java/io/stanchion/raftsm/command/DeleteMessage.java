@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.command;
-import io.stanchion.raftsm.model.stream.ChannelStream;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.StreamReply;
@@ -7,6 +6,7 @@ import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
 
 /** Removes one message from a stream, which leaves a hole. */
@@ -24,9 +24,9 @@ public record DeleteMessage(String account, String name, long sequence) implemen
             return StreamReplies.error(JetStreamError.DELETE_NO_MESSAGE.toProto());
         } else if (Long.compareUnsigned(sequence, stream.content().last()) > 0) {
             return StreamReplies.error(JetStreamError.DELETE_PAST_END.toProto());
-} else if (stream instanceof ChannelStream channel && channel.hasNoGapFor(sequence)) {
-return StreamReplies.error(JetStreamError.CHANNEL_TOO_MANY_GAPS.with(ChannelStream.GAPS_MAX));
-}
+        } else if (stream instanceof ChannelStream channel && channel.hasNoGapFor(sequence)) {
+            return StreamReplies.error(JetStreamError.CHANNEL_TOO_MANY_GAPS.with(ChannelStream.GAPS_MAX));
+        }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         return stream.tryDelete(sequence, out)
                 ? StreamReplies.of(StreamReply.getDefaultInstance(), out)

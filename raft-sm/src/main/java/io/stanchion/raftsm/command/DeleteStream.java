@@ -1,13 +1,13 @@
 package io.stanchion.raftsm.command;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.raftsm.model.bridge.Bridge;
-import io.stanchion.proto.JetStreamError;
 
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.bridge.Bridge;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
 
 /** Deletes a stream with its messages and consumers. */
@@ -17,15 +17,15 @@ public record DeleteStream(String account, String name) implements Command {
         Stream stream = state.streams().get(account, name);
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
-} else if (Bridge.hasSubscribers(stream)) {
-return StreamReplies.error(JetStreamError.CHANNEL_IN_USE.toProto());
-}
+        } else if (Bridge.hasSubscribers(stream)) {
+            return StreamReplies.error(JetStreamError.CHANNEL_IN_USE.toProto());
+        }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (stream instanceof ChannelStream) {
-state.deleteChannel(stream.channel(), out);
-} else {
-state.deleteStream(stream, out);
-}
+            state.deleteChannel(stream.channel(), out);
+        } else {
+            state.deleteStream(stream, out);
+        }
         return StreamReplies.of(StreamReply.getDefaultInstance(), out);
     }
 }

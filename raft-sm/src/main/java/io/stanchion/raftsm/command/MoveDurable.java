@@ -53,7 +53,8 @@ public record MoveDurable(
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         known.enforce(out); // so that the position skips expired messages
-        long formerSequence = Math.max(consumer.deliveredUntil() + 1, known.source().first());
+        long formerSequence =
+                Math.max(consumer.deliveredUntil() + 1, known.source().first());
         StartPosition start = new StartPosition(position, sequence, context.timeNanos() - timeNanos);
         Consumer moved = new ConsumerSeek(state, out).seek(consumer, start);
         MoveReply reply = MoveReply.newBuilder()

@@ -1,6 +1,4 @@
 package io.stanchion.raftsm.command;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
-import io.stanchion.raftsm.model.ConsumerName;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.Refusal;
@@ -13,11 +11,13 @@ import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.consumer.ConsumerRules;
 import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 import io.stanchion.raftsm.model.stream.Stream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,13 +43,13 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
         ConsumerConfig config = rules.withDefaults(proto.getConfig());
         JetStreamMember known = members.get(proto.getName());
         ConsumerName durable = SharedDurables.durableOf(stream, proto.getName());
-if (known != null && SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
-return refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
-} else if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
+        if (known != null && SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
+            return refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
+        } else if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
             return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
-error = error != null || durable == null ? error : SharedDurables.check(stream, config);
+        error = error != null || durable == null ? error : SharedDurables.check(stream, config);
         if (error != null) {
             return refused(error);
         } else if (known != null && mayBeBound(known.config(), config)) {
@@ -62,7 +62,9 @@ error = error != null || durable == null ? error : SharedDurables.check(stream, 
                 .setName(proto.getName())
                 .setConfig(config)
                 .setRequester(proto.getRequester())
-                .setSource(proto.getSource()).setUsed(durable != null).setConfigured(durable != null)
+                .setSource(proto.getSource())
+                .setUsed(durable != null)
+                .setConfigured(durable != null)
                 .build();
         Refusal noMemory = members.memoryRefusal(wanted);
         if (noMemory != null) {
@@ -70,8 +72,8 @@ error = error != null || durable == null ? error : SharedDurables.check(stream, 
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (known == null && durable != null) {
-SharedDurables.create(state, stream, durable, wanted, out);
-} else if (known == null) {
+            SharedDurables.create(state, stream, durable, wanted, out);
+        } else if (known == null) {
             members.create(wanted, out);
         } else {
             members.update(known, wanted, out);

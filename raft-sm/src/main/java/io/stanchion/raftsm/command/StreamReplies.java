@@ -1,15 +1,15 @@
 package io.stanchion.raftsm.command;
-import io.stanchion.raftsm.model.stream.ChannelConfigs;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.proto.jetstream.StreamConfig;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.stream.ChannelConfigs;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
 
 /** The outcomes of the commands of streams. */
@@ -32,7 +32,11 @@ final class StreamReplies {
     /** Leaves out the configuration: the proposer has it, and the last replies are a part of the state. */
     static StreamReply.Builder describe(Stream stream) {
         StreamInfo info = stream.info();
-        StreamReply.Builder reply = StreamReply.newBuilder().setCreatedNanos(info.getCreatedNanos()).setState(info.getState());
-return stream instanceof ChannelStream ? reply.setLimits(ChannelConfigs.withLimits(StreamConfig.getDefaultInstance(), stream.channel().limits())) : reply;
+        StreamReply.Builder reply =
+                StreamReply.newBuilder().setCreatedNanos(info.getCreatedNanos()).setState(info.getState());
+        return stream instanceof ChannelStream
+                ? reply.setLimits(ChannelConfigs.withLimits(
+                        StreamConfig.getDefaultInstance(), stream.channel().limits()))
+                : reply;
     }
 }

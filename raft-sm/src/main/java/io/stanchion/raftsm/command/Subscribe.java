@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.command;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
 
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.SubscribeCheck;
@@ -21,6 +20,7 @@ import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.SubscriptionOptions;
 import io.stanchion.raftsm.model.Subscriptions;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,14 +147,16 @@ public record Subscribe(
                     out);
         }
         if (consumer != null) {
-            return subscribed(subscriptions.join(consumer, session, options, out), SubscribeReply.How.JOINED, state, out);
+            return subscribed(
+                    subscriptions.join(consumer, session, options, out), SubscribeReply.How.JOINED, state, out);
         }
         Consumer created = subscriptions.newConsumer(opened, name(), owner, start, options.maxInFlight(), out);
         return subscribed(subscriptions.join(created, session, options, out), SubscribeReply.How.NEW, state, out);
     }
 
-    private static Outcome subscribed(Subscription subscription, SubscribeReply.How how, MachineState state, EffectCollector out) {
-SharedDurables.share(state, subscription.consumer(), out);
+    private static Outcome subscribed(
+            Subscription subscription, SubscribeReply.How how, MachineState state, EffectCollector out) {
+        SharedDurables.share(state, subscription.consumer(), out);
         SubscribeReply reply = SubscribeReply.newBuilder()
                 .setSubscription(subscription.id())
                 .setHow(how)

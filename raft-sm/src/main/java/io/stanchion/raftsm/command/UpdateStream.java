@@ -1,6 +1,4 @@
 package io.stanchion.raftsm.command;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.raftsm.model.bridge.Bridge;
 
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
@@ -10,6 +8,8 @@ import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.bridge.Bridge;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
 
 /** Replaces the configuration of a stream. The new limits also apply to the stored messages. */
@@ -21,8 +21,11 @@ public record UpdateStream(String account, StreamConfig config) implements Comma
             return StreamReplies.NOT_FOUND;
         }
         Bridge bridge = new Bridge(state);
-ApiError error = bridge.check(account, stream, config);
-error = error != null ? error : state.streams().check(account, stream, config, state.settings().jetStream());
+        ApiError error = bridge.check(account, stream, config);
+        error = error != null
+                ? error
+                : state.streams()
+                        .check(account, stream, config, state.settings().jetStream());
         if (error != null) {
             return StreamReplies.error(error);
         }
@@ -33,10 +36,10 @@ error = error != null ? error : state.streams().check(account, stream, config, s
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         if (stream instanceof ChannelStream channel) {
-bridge.update(channel, config, out);
-} else {
-state.streams().update(stream, config, out);
-}
+            bridge.update(channel, config, out);
+        } else {
+            state.streams().update(stream, config, out);
+        }
         return StreamReplies.of(StreamReplies.describe(stream).build(), out);
     }
 }

@@ -61,7 +61,10 @@ public record ConsumerStatus(
                 channel.last,
                 Math.max(oldest, channel.first),
                 channel.last + 1 - next - channel.deleted.from(next).size() + pending,
-                consumer.members().stream().filter(member -> member.demand == null).map(MemberStatus::of).toList());
+                consumer.members().stream()
+                        .filter(member -> member.demand == null)
+                        .map(MemberStatus::of)
+                        .toList());
     }
 
     /**

@@ -6,12 +6,12 @@ public interface DeliverySink {
     void deliver(Delivery delivery);
 
     /**
- * Like {@link #deliver}, for a consumer of a view. Sends only the messages that have the name of the view as their subject, and passes the
- * others to {@link SkippedMessages#onLookedUp}. The default sends nothing.
- */
-default void deliverMatches(long consumer, Delivery delivery) {}
+     * Like {@link #deliver}, for a consumer of a view. Sends only the messages that have the name of the view as their subject, and passes the
+     * others to {@link SkippedMessages#onLookedUp}. The default sends nothing.
+     */
+    default void deliverMatches(long consumer, Delivery delivery) {}
 
-/**
+    /**
      * Ends the {@link PrefetchBuffer} of this subscription. {@link PrefetchReports#onEnded} may later report how
      * much of it was delivered.
      *

@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.delivery;
-import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.raftsm.budget.PendingCharge;
@@ -10,13 +9,13 @@ import io.stanchion.raftsm.delivery.pending.RangeLimits;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.pending.UnreportedChanges;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,12 +43,12 @@ final class Dispatcher {
     /** Of its {@link OnDemandMember}; null if it has none. */
     OnDemandMember.@Nullable Demand demand;
 
-/** That member, if the consumer has subscriptions too. */
-@Nullable
-OnDemandMember shared;
+    /** That member, if the consumer has subscriptions too. */
+    @Nullable
+    OnDemandMember shared;
 
-/** As of the last subscription that has joined or resumed. */
-ConsumerState state;
+    /** As of the last subscription that has joined or resumed. */
+    ConsumerState state;
 
     /** If several members are equally suited, the first gets the next message and moves to the end. */
     private final List<Member> members = new ArrayList<>(1);
@@ -74,7 +73,7 @@ ConsumerState state;
         this.sink = sink;
         this.channel = channel;
         this.id = state.id();
-this.state = state;
+        this.state = state;
         String durable = state.durableName();
         String queue = state.queueGroup();
         this.attempts = new DeliveryAttempts(term, sink, () -> limit.deliveriesMax(channel.name, durable, queue));
@@ -108,8 +107,8 @@ this.state = state;
     boolean deliverNew() {
         long before = lastSent;
         boolean hasChanged = channel.deleted.ranges() > 0 && dropTrimmed(); // a prefetch buffer may have left one out
-hasChanged |= shared != null && shared.handOver();
-hasChanged |= group != null && group.deliver();
+        hasChanged |= shared != null && shared.handOver();
+        hasChanged |= group != null && group.deliver();
         long next = nextNew();
         long run = 0;
         while (next <= lastDeliverable() && rangeLimits.available() > 0) {
@@ -145,15 +144,13 @@ hasChanged |= group != null && group.deliver();
     /** The last message that is both stored and reserved. A member on demand that is alone reserves consumer sequences instead. */
     long lastDeliverable() {
         long last = channel.lastOfRun(nextNew());
-return demand != null && members.size() == 1 ? last : Math.min(last, reservation.last());
+        return demand != null && members.size() == 1 ? last : Math.min(last, reservation.last());
     }
 
     /** Moves the consumer's position to this sequence. */
     void advance(long last) {
         lastSent = last;
     }
-
-    
 
     /** Returns the last sequence that can be delivered in one range with {@code first}. */
     private long lastOfRange(long first) {
@@ -184,12 +181,12 @@ return demand != null && members.size() == 1 ? last : Math.min(last, reservation
         }
         member.addPending(range, logNanos.getAsLong());
         Prefetch limits = group != null || channel.isView() ? null : prefetch.with(member, range);
-Delivery delivery = member.delivery(range.span(), range.redeliveries(), limits);
-if (channel.isView()) {
-sink.deliverMatches(id, delivery);
-} else {
-sink.deliver(delivery);
-}
+        Delivery delivery = member.delivery(range.span(), range.redeliveries(), limits);
+        if (channel.isView()) {
+            sink.deliverMatches(id, delivery);
+        } else {
+            sink.deliver(delivery);
+        }
         sink.armTimer(member.id(), range.deadlineNanos());
     }
 
@@ -264,7 +261,7 @@ sink.deliver(delivery);
 
     /** Sends the pending messages that were never sent to this member, such as those of a member that has left. */
     void deliverUnsent(Member member) {
-if (member.isStarted() && member.demand == null) {
+        if (member.isStarted() && member.demand == null) {
             OverdueMessages.redeliverMatching(member, range -> range.term() == 0);
         }
     }
@@ -304,7 +301,8 @@ if (member.isStarted() && member.demand == null) {
         if (reassignmentTargets.isEmpty()) {
             // All remaining members end with the same session. The last of them may stay as the offline record of a
             // durable group.
-            Member last = Collections.max(members, Comparator.comparingLong(member -> member.demand == null ? member.id() : 0));
+            Member last = Collections.max(
+                    members, Comparator.comparingLong(member -> member.demand == null ? member.id() : 0));
             ranges.forEach(range -> addReassigned(last, range));
         } else {
             reassign(ranges, reassignmentTargets);

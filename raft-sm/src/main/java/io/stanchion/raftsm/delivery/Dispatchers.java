@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.delivery;
-import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
@@ -7,6 +6,7 @@ import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -145,7 +145,7 @@ public final class Dispatchers {
         }
         if (isResumed) {
             consumer.rangeLimits.charge.transfer(consumerState.owner());
-consumer.state = consumerState;
+            consumer.state = consumerState;
             known.acks.begin(logNanos.getAsLong());
             known.startByNanos = logNanos.getAsLong() + START_WITHIN_NANOS;
         }

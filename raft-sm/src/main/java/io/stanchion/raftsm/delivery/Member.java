@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.delivery;
-import io.stanchion.raftsm.delivery.Delivery.Prefetch;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.MemberProgress;
@@ -53,11 +52,11 @@ final class Member {
     }
 
     /** Whether it can be chosen for messages of other members. Nobody may ever ask a member on demand that has no credit. */
-boolean isCandidate() {
-return demand == null || demand.credit() > 0;
-}
+    boolean isCandidate() {
+        return demand == null || demand.credit() > 0;
+    }
 
-boolean hasFailedHeartbeat() {
+    boolean hasFailedHeartbeat() {
         return state.hasFailedHeartbeat();
     }
 

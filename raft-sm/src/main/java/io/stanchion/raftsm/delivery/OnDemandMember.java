@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.delivery;
-import java.util.Objects;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.raftsm.delivery.pending.PendingIndex;
@@ -10,6 +9,7 @@ import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The member that stands for all JetStream clients of a consumer. It shares position, pending ranges, memory limits and reports with the other
@@ -30,15 +30,15 @@ public final class OnDemandMember {
         long credit();
 
         /** Whether a client waits for messages, also if the window has no room. */
-boolean isWaiting();
+        boolean isWaiting();
 
-/** Ends the waiting requests, because a subscriber has resumed the durable. */
-void endRequests();
+        /** Ends the waiting requests, because a subscriber has resumed the durable. */
+        void endRequests();
 
-/** Removes and returns the pending messages that are due for a redelivery. */
-List<Range> takeDue();
+        /** Removes and returns the pending messages that are due for a redelivery. */
+        List<Range> takeDue();
 
-/** The stream, the position or the reservation may have changed. */
+        /** The stream, the position or the reservation may have changed. */
         void onChanged();
 
         /** Takes over messages of another member. They are delivered when a client asks. */
@@ -65,13 +65,13 @@ List<Range> takeDue();
     public void serve(Demand demand) {
         member.demand = demand;
         consumer.demand = demand;
-consumer.shared = consumer.members().size() > 1 ? this : null;
+        consumer.shared = consumer.members().size() > 1 ? this : null;
     }
 
     /** Removes the member. Other members take over its pending messages; without any, the consumer is gone. */
     public void leave() {
         consumer.demand = null;
-consumer.shared = null;
+        consumer.shared = null;
         all.countWithoutSubscriptions(consumer.members().size() == 1 ? -1 : 0);
         all.removeMember(member, false);
     }
@@ -106,86 +106,92 @@ consumer.shared = null;
     }
 
     /** Beside other members, this one gets an equal part of the new messages when it is the best. */
-public long lastDeliverable() {
-long last = consumer.lastDeliverable();
-if (!isShared()) {
-return last;
-}
-MemberSelection selection = MemberSelection.among(consumer.members());
-return selection.best != member ? position() : Math.min(last, position() + Math.max(1, (last - position()) / selection.membersWithCredit));
-}
+    public long lastDeliverable() {
+        long last = consumer.lastDeliverable();
+        if (!isShared()) {
+            return last;
+        }
+        MemberSelection selection = MemberSelection.among(consumer.members());
+        return selection.best != member
+                ? position()
+                : Math.min(last, position() + Math.max(1, (last - position()) / selection.membersWithCredit));
+    }
 
-// Durables of NATS Streaming
+    // Durables of NATS Streaming
 
-/** Whether the consumer has subscriptions too. */
-public boolean isShared() {
-return consumer.members().size() > 1;
-}
+    /** Whether the consumer has subscriptions too. */
+    public boolean isShared() {
+        return consumer.members().size() > 1;
+    }
 
-/** Whether the consumer is a plain durable whose subscriber is online. Only that subscriber gets messages then. */
-public boolean isHeldBySubscriber() {
-return consumer.group == null && isShared() && subscription().state.isOnline();
-}
+    /** Whether the consumer is a plain durable whose subscriber is online. Only that subscriber gets messages then. */
+    public boolean isHeldBySubscriber() {
+        return consumer.group == null && isShared() && subscription().state.isOnline();
+    }
 
-/** See {@link ConsumerState#mayBeUsedBy}. */
-public boolean mayBeUsedBy(String restrictedUser) {
-return !isShared() || consumer.state.mayBeUsedBy(restrictedUser);
-}
+    /** See {@link ConsumerState#mayBeUsedBy}. */
+    public boolean mayBeUsedBy(String restrictedUser) {
+        return !isShared() || consumer.state.mayBeUsedBy(restrictedUser);
+    }
 
-/** Any subscription. An offline one is the only one. */
-private Member subscription() {
-return consumer.members().get(consumer.members().get(0) == member ? 1 : 0);
-}
+    /** Any subscription. An offline one is the only one. */
+    private Member subscription() {
+        return consumer.members().get(consumer.members().get(0) == member ? 1 : 0);
+    }
 
-/** Moves pending messages to the protocol that has a client for them. Returns whether there were any. */
-boolean handOver() {
-Demand demand = Objects.requireNonNull(member.demand);
-if (isHeldBySubscriber()) {
-demand.endRequests();
-return !member.pending.isEmpty() && giveToSubscriptions(member.pending.takeAll());
-} else if (demand.isWaiting()) {
-return takeFromOffline();
-}
-return subscription().state.isOnline() && giveToSubscriptions(demand.takeDue());
-}
+    /** Moves pending messages to the protocol that has a client for them. Returns whether there were any. */
+    boolean handOver() {
+        Demand demand = Objects.requireNonNull(member.demand);
+        if (isHeldBySubscriber()) {
+            demand.endRequests();
+            return !member.pending.isEmpty() && giveToSubscriptions(member.pending.takeAll());
+        } else if (demand.isWaiting()) {
+            return takeFromOffline();
+        }
+        return subscription().state.isOnline() && giveToSubscriptions(demand.takeDue());
+    }
 
-private boolean giveToSubscriptions(List<Range> ranges) {
-if (!ranges.isEmpty()) {
-consumer.reassign(ranges, new ReassignmentTargets(consumer.members(), 0));
-}
-return !ranges.isEmpty();
-}
+    private boolean giveToSubscriptions(List<Range> ranges) {
+        if (!ranges.isEmpty()) {
+            consumer.reassign(ranges, new ReassignmentTargets(consumer.members(), 0));
+        }
+        return !ranges.isEmpty();
+    }
 
-/** Takes over what the last subscriber has left, if it is offline. Returns whether there was anything. */
-public boolean takeFromOffline() {
-if (!isShared() || subscription().state.isOnline() || subscription().pending.isEmpty()) {
-return false;
-}
-subscription().pending.takeAll().forEach(range -> consumer.redeliverWithinLimit(member, range));
-markChanged();
-return true;
-}
+    /** Takes over what the last subscriber has left, if it is offline. Returns whether there was anything. */
+    public boolean takeFromOffline() {
+        if (!isShared()
+                || subscription().state.isOnline()
+                || subscription().pending.isEmpty()) {
+            return false;
+        }
+        subscription().pending.takeAll().forEach(range -> consumer.redeliverWithinLimit(member, range));
+        markChanged();
+        return true;
+    }
 
-/** The pending messages of all members. */
-public long pendingOfAll() {
-return consumer.members().stream().mapToLong(each -> each.pending.sizeFrom(firstStored())).sum();
-}
+    /** The pending messages of all members. */
+    public long pendingOfAll() {
+        return consumer.members().stream()
+                .mapToLong(each -> each.pending.sizeFrom(firstStored()))
+                .sum();
+    }
 
-/** The messages up to the position that a queue group has yet to deliver. */
-public SequenceRanges undelivered() {
-return consumer.group == null ? SequenceRanges.EMPTY : consumer.group.undelivered();
-}
+    /** The messages up to the position that a queue group has yet to deliver. */
+    public SequenceRanges undelivered() {
+        return consumer.group == null ? SequenceRanges.EMPTY : consumer.group.undelivered();
+    }
 
-/** All messages up to this sequence are acknowledged or deleted. */
-public long ackFloor() {
-long oldest = undelivered().nextPresent(0);
-for (Member each : consumer.members()) {
-oldest = Math.min(oldest, each.pending.first());
-}
-return Math.min(position(), Math.max(oldest, firstStored()) - 1);
-}
+    /** All messages up to this sequence are acknowledged or deleted. */
+    public long ackFloor() {
+        long oldest = undelivered().nextPresent(0);
+        for (Member each : consumer.members()) {
+            oldest = Math.min(oldest, each.pending.first());
+        }
+        return Math.min(position(), Math.max(oldest, firstStored()) - 1);
+    }
 
-// Deliveries and acks
+    // Deliveries and acks
 
     /** Moves the position forward. */
     public void advance(long last) {
@@ -198,9 +204,9 @@ return Math.min(position(), Math.max(oldest, firstStored()) - 1);
         if (consumer.members().size() == 1) {
             member.pending.addAfterSettled(range);
         } else {
-member.pending.add(range);
-consumer.rotate(member);
-}
+            member.pending.add(range);
+            consumer.rotate(member);
+        }
     }
 
     /** Lets the other members have their turn. */

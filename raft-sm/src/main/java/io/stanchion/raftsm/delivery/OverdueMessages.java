@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.delivery;
-import java.util.ArrayList;
-import java.util.function.Predicate;
 
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Redelivers the messages of a subscriber whose ack deadline has passed, or that may not have arrived. */
 final class OverdueMessages {
@@ -51,7 +51,9 @@ final class OverdueMessages {
     /** Redelivers the messages that may have been in flight when an earlier leader was lost at {@code lostNanos}. */
     static void redeliverAfterFailover(Member member, long lostNanos) {
         redeliverMatching(
-                member, range -> range.term() == 0 || (range.term() != member.consumer.term && isInFlight(member, range, lostNanos)));
+                member,
+                range -> range.term() == 0
+                        || (range.term() != member.consumer.term && isInFlight(member, range, lostNanos)));
     }
 
     private static boolean isInFlight(Member member, PendingMessages.Range range, long lostNanos) {
@@ -60,7 +62,7 @@ final class OverdueMessages {
 
     /** A queue group reassigns messages that were never sent to the member; the member keeps the others. */
     static void redeliverMatching(Member member, Predicate<PendingMessages.Range> which) {
-Dispatcher consumer = member.consumer;
+        Dispatcher consumer = member.consumer;
         List<PendingMessages.Range> unsent = new ArrayList<>();
         List<PendingMessages.Range> chosen =
                 member.pending.ranges().stream().filter(which).toList();
@@ -76,5 +78,4 @@ Dispatcher consumer = member.consumer;
             consumer.reassign(unsent, new ReassignmentTargets(consumer.members(), 0));
         }
     }
-
 }

@@ -16,7 +16,7 @@ final class ReassignmentTargets {
      */
     ReassignmentTargets(List<Member> all, long endingSession) {
         members = new ArrayList<>(all);
-members.removeIf(member -> !member.isCandidate());
+        members.removeIf(member -> !member.isCandidate());
         if (endingSession != 0) {
             members.removeIf(member -> member.state.session() == endingSession);
         }

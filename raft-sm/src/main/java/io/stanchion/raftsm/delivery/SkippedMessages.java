@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.delivery;
+
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 /** Tells the {@link Dispatchers} about sequences that subscribers never get, and so never acknowledge. Owned by the leader's thread, as they are. */

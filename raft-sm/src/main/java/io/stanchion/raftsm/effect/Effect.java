@@ -65,9 +65,9 @@ public sealed interface Effect {
     record StreamMessagesChanged(StreamChange change) implements Effect {}
 
     /** A channel of NATS Streaming has deleted a single message. These are all such messages. */
-record MessagesDeleted(long channelId, SequenceRanges deleted) implements Effect {}
+    record MessagesDeleted(long channelId, SequenceRanges deleted) implements Effect {}
 
-/** Send heartbeats to this session from now on. */
+    /** Send heartbeats to this session from now on. */
     record SessionOpened(String clientId, long session, ByteString connId, String heartbeatInbox, Login owner)
             implements Effect {}
 

@@ -1,10 +1,8 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.model.stream.Work;
-import io.stanchion.proto.QualifiedName;
-import io.stanchion.raftsm.model.stream.ChannelStream;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.ImportedProto;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.ChannelRecord;
@@ -22,7 +20,9 @@ import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
 import io.stanchion.raftsm.model.row.StoredRow;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.stream.Work;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -49,11 +49,11 @@ public final class Channel extends StoredRow {
 
     private @Nullable Stream stream;
 
-/** The channel that has the messages: that of a stream if this one is a view, and otherwise this one. */
-private Channel source = this;
+    /** The channel that has the messages: that of a stream if this one is a view, and otherwise this one. */
+    private Channel source = this;
 
-/** The channels whose source is this one, by ID. */
-private final TreeMap<Long, Channel> views = new TreeMap<>();
+    /** The channels whose source is this one, by ID. */
+    private final TreeMap<Long, Channel> views = new TreeMap<>();
 
     /** The last message that a leader can have delivered: later ones were stored while no leader had taken over. */
     private long deliverable;
@@ -106,42 +106,42 @@ private final TreeMap<Long, Channel> views = new TreeMap<>();
     }
 
     /** @param newStream null if the channel is not exposed any more */
-public void attach(@Nullable Stream newStream) {
-stream = newStream;
-}
+    public void attach(@Nullable Stream newStream) {
+        stream = newStream;
+    }
 
-/** Whether only JetStream knows this channel. */
-public boolean isOfJetStream() {
-return stream != null && !(stream instanceof ChannelStream);
-}
+    /** Whether only JetStream knows this channel. */
+    public boolean isOfJetStream() {
+        return stream != null && !(stream instanceof ChannelStream);
+    }
 
-/** Whether this is a channel of NATS Streaming, and no view. */
-public boolean hasOwnMessages() {
-return !isOfJetStream() && !isView();
-}
+    /** Whether this is a channel of NATS Streaming, and no view. */
+    public boolean hasOwnMessages() {
+        return !isOfJetStream() && !isView();
+    }
 
-/** A view stores nothing. Its messages are those of a stream whose subject is the name of the view. */
-public boolean isView() {
-return source != this;
-}
+    /** A view stores nothing. Its messages are those of a stream whose subject is the name of the view. */
+    public boolean isView() {
+        return source != this;
+    }
 
-public Channel source() {
-return source;
-}
+    public Channel source() {
+        return source;
+    }
 
-public Collection<Channel> views() {
-return views.values();
-}
+    public Collection<Channel> views() {
+        return views.values();
+    }
 
-public void view(Channel viewed) {
-source = viewed;
-viewed.views.put(id, this);
-}
+    public void view(Channel viewed) {
+        source = viewed;
+        viewed.views.put(id, this);
+    }
 
-/** The name without the account, as the subject of a message. */
-public ByteString subject() {
-return ByteString.copyFromUtf8(QualifiedName.of(name).name());
-}
+    /** The name without the account, as the subject of a message. */
+    public ByteString subject() {
+        return ByteString.copyFromUtf8(QualifiedName.of(name).name());
+    }
 
     /** Who has created this channel, and is charged for its memory. */
     public Owner owner() {
@@ -245,7 +245,7 @@ return ByteString.copyFromUtf8(QualifiedName.of(name).name());
     }
 
     /** Whether no subscription is online. */
-public boolean hasNoOnlineSubscription() {
+    public boolean hasNoOnlineSubscription() {
         return online == 0;
     }
 
@@ -365,14 +365,18 @@ public boolean hasNoOnlineSubscription() {
     /** The first stored message with this timestamp or a later one; last + 1 if there is none. */
     long firstSince(long timestampNanos) {
         Stream viewed = isView() ? source.stream : null;
-return viewed == null ? messages.firstSince(timestampNanos) : viewed.content().firstSince(timestampNanos);
-}
+        return viewed == null
+                ? messages.firstSince(timestampNanos)
+                : viewed.content().firstSince(timestampNanos);
+    }
 
-/** The newest stored message. If there is none, no stored message follows the result. */
-public long lastStored() {
-Stream viewed = isView() ? source.stream : null;
-return viewed == null ? messages.firstOfNewest(1) : viewed.content().lastOf(SubjectFilter.literal(subject()), Work.unlimited());
-}
+    /** The newest stored message. If there is none, no stored message follows the result. */
+    public long lastStored() {
+        Stream viewed = isView() ? source.stream : null;
+        return viewed == null
+                ? messages.firstOfNewest(1)
+                : viewed.content().lastOf(SubjectFilter.literal(subject()), Work.unlimited());
+    }
 
     // Readers
 
@@ -419,7 +423,7 @@ return viewed == null ? messages.firstOfNewest(1) : viewed.content().lastOf(Subj
 
     @Override
     protected void closeCharges() {
-source.views.remove(id);
+        source.views.remove(id);
         charge.close();
     }
 
@@ -455,9 +459,9 @@ source.views.remove(id);
             row.setOwnLimits(ownLimits);
         }
         if (isView()) {
-row.setViewedStream(source.id);
-}
-if (stream != null) {
+            row.setViewedStream(source.id);
+        }
+        if (stream != null) {
             row.setStream(stream.toRow());
         }
         return row.build().toByteString();

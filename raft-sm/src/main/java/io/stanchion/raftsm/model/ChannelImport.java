@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Records;
@@ -9,6 +8,7 @@ import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect.ConsumerRestored;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -161,7 +161,7 @@ public final class ChannelImport {
         if (out.isDelivering()) {
             out.add(new ConsumerRestored(restored.snapshot()));
         }
-SharedDurables.share(state, restored, out);
+        SharedDurables.share(state, restored, out);
     }
 
     private void addPending(Subscription offline, SequenceRanges pending, long sent) {

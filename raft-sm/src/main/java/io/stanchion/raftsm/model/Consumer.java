@@ -150,10 +150,15 @@ public final class Consumer extends StoredRow {
                 id,
                 channel.id(),
                 channel.name(),
-                channel.source().first(), channel.source().last(), name.durableName(),
+                channel.source().first(),
+                channel.source().last(),
+                name.durableName(),
                 name.queueGroup(),
                 lastSent,
-                reservedSequence, owner(), channel.source().id(), channel.messages().deleted());
+                reservedSequence,
+                owner(),
+                channel.source().id(),
+                channel.messages().deleted());
     }
 
     /** The last message that an earlier leader can have delivered, whatever it has reserved. */
@@ -176,7 +181,7 @@ public final class Consumer extends StoredRow {
     // Memory
 
     /** Who has created it, or resumed it last. */
-public Owner owner() {
+    public Owner owner() {
         return charge.owner();
     }
 
@@ -226,24 +231,24 @@ public Owner owner() {
     }
 
     /** Removes the JetStream member from a consumer with subscriptions. They take over its pending messages. */
-public void removeJetStreamMember() {
-if (jetStream != null) {
-members.get(0).addReassigned(jetStream.pending().takeAll());
-jetStream = null;
-}
-}
+    public void removeJetStreamMember() {
+        if (jetStream != null) {
+            members.get(0).addReassigned(jetStream.pending().takeAll());
+            jetStream = null;
+        }
+    }
 
-/** Whether clients of JetStream have come to depend on this consumer. */
-public boolean isUsedByJetStream() {
-return jetStream != null && jetStream.isUsed();
-}
+    /** Whether clients of JetStream have come to depend on this consumer. */
+    public boolean isUsedByJetStream() {
+        return jetStream != null && jetStream.isUsed();
+    }
 
-/** Whether this consumer stays when its last subscription ends for this reason. */
-public boolean outlives(EndReason why) {
-return isDurable() && (why != EndReason.UNSUBSCRIBE || (isQueueGroup() && isUsedByJetStream()));
-}
+    /** Whether this consumer stays when its last subscription ends for this reason. */
+    public boolean outlives(EndReason why) {
+        return isDurable() && (why != EndReason.UNSUBSCRIBE || (isQueueGroup() && isUsedByJetStream()));
+    }
 
-/** Whether NATS Streaming knows this consumer. */
+    /** Whether NATS Streaming knows this consumer. */
     public boolean hasSubscriptions() {
         return !members.isEmpty();
     }
@@ -263,7 +268,8 @@ return isDurable() && (why != EndReason.UNSUBSCRIBE || (isQueueGroup() && isUsed
      * budget is exhausted, only the newest inbox is kept.
      */
     void rememberInbox(String ackInbox) {
-        formerInboxes.add(new FormerInbox(ackInbox, Math.min(reservedSequence, channel.source().last())));
+        formerInboxes.add(new FormerInbox(
+                ackInbox, Math.min(reservedSequence, channel.source().last())));
         boolean hasMemory = budget().refusal(owner(), MemoryCost.ofFormerInbox(ackInbox)) == null;
         while (formerInboxes.size() > (hasMemory ? FORMER_INBOXES_MAX : 1)) {
             formerInboxes.remove();
@@ -306,7 +312,7 @@ return isDurable() && (why != EndReason.UNSUBSCRIBE || (isQueueGroup() && isUsed
         SequenceRanges covered = UnreportedChanges.coveredBy(report);
         members.forEach(member -> member.pending().removeAll(covered));
         if (jetStream != null && report.hasJetStream()) { // a leader without JetStream does not know them
-jetStream.pending().removeAll(covered);
+            jetStream.pending().removeAll(covered);
         }
         if (isQueueGroup()) {
             undelivered.remove(0, report.getLastSent());
@@ -334,7 +340,9 @@ jetStream.pending().removeAll(covered);
     }
 
     private void settle(Subscription acknowledging, SequenceRanges done, long nowNanos, BooleanSupplier maySplit) {
-        long acknowledged = Math.min(done.last(done.ranges() - 1), Math.min(reservedSequence, channel.source().last()));
+        long acknowledged = Math.min(
+                done.last(done.ranges() - 1),
+                Math.min(reservedSequence, channel.source().last()));
         if (acknowledged > lastSent) {
             if (isQueueGroup()) {
                 addUndelivered(SequenceRanges.of(lastSent + 1, acknowledged));

@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.model;
+
+import io.stanchion.raftsm.effect.Effect.ConsumerMoved;
 import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 import io.stanchion.raftsm.model.consumer.SharedDurables;
-
-import io.stanchion.raftsm.effect.Effect.ConsumerMoved;
 import java.util.List;
 
 /**
@@ -45,8 +45,8 @@ public final class ConsumerSeek {
         List<Long> formerMembers =
                 former.members().stream().map(Subscription::id).toList();
         JetStreamMember shared = former.jetStreamMember();
-JetStreamMembers.leave(former, out);
-state.subscriptions().remove(former);
+        JetStreamMembers.leave(former, out);
+        state.subscriptions().remove(former);
         channel.add(moved);
         state.subscriptions().put(moved);
         for (Subscription member : members) {
@@ -58,10 +58,10 @@ state.subscriptions().remove(former);
             out.add(new ConsumerMoved(formerMembers, moved.snapshot()));
         }
         if (shared != null) {
-SharedDurables.move(shared, moved, out);
-}
-return moved;
-}
+            SharedDurables.move(shared, moved, out);
+        }
+        return moved;
+    }
 
     private Subscription successor(Subscription former, Consumer moved) {
         long id = moved.isQueueGroup() ? state.subscriptions().nextId() : moved.id();

@@ -1,10 +1,10 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.stream.ChannelStream;
 
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.MemberChanged;
 import io.stanchion.raftsm.effect.Effect.MemberLeft;
 import io.stanchion.raftsm.effect.Effect.MessagesChanged;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,13 +55,15 @@ public final class EffectCollector {
 
     /** The effect stands for all changes of a channel by one command. */
     public void onMemberChanged(Channel channel) {
-if (channel.stream() instanceof ChannelStream stream) {
-stream.onMessagesChanged(this); // first, so that consumers of JetStream know the messages that their dispatcher delivers
-}
+        if (channel.stream() instanceof ChannelStream stream) {
+            stream.onMessagesChanged(
+                    this); // first, so that consumers of JetStream know the messages that their dispatcher delivers
+        }
         if (!delivering || channel.hasNoOnlineSubscription()) {
             return;
         }
-        MessagesChanged changed = new MessagesChanged(channel.id(), channel.source().first(), channel.source().last());
+        MessagesChanged changed = new MessagesChanged(
+                channel.id(), channel.source().first(), channel.source().last());
         int last = effects.size() - 1;
         if (last >= 0 && effects.get(last) instanceof MessagesChanged before && before.channelId() == channel.id()) {
             effects.set(last, changed);

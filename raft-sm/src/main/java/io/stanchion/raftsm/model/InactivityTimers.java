@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 
 import io.stanchion.raftsm.effect.Effect.ArmIdleTimer;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 
 /**
  * Schedules the leader's checks of whether an unused channel must be deleted, see {@code max_inactivity}. A channel is
@@ -21,15 +21,16 @@ public final class InactivityTimers {
         long max = channel.limits().maxInactivityNanos();
         return max > 0
                 && !header.isImportAwaited
-                && isUnused(channel) && !channel.awaitsClients()
+                && isUnused(channel)
+                && !channel.awaitsClients()
                 && header.activeNanos() - channel.activeNanos() >= max;
     }
 
     private static boolean isUnused(Channel channel) {
-return channel.hasNoOnlineSubscription() && !JetStreamMembers.areUsing(channel);
-}
+        return channel.hasNoOnlineSubscription() && !JetStreamMembers.areUsing(channel);
+    }
 
-/** Makes the leader check the channel when its limit is reached. Does nothing if it is in use. */
+    /** Makes the leader check the channel when its limit is reached. Does nothing if it is in use. */
     public void arm(Channel channel, EffectCollector out) {
         long max = channel.limits().maxInactivityNanos();
         if (max > 0 && !header.isImportAwaited && isUnused(channel)) {

@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.bridge.Bridge;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
@@ -14,6 +13,7 @@ import io.stanchion.raftsm.effect.Effect.ChannelCreated;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
+import io.stanchion.raftsm.model.bridge.Bridge;
 import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
@@ -206,11 +206,10 @@ public final class MachineState {
         for (Channel channel : channels.all()) {
             channel.limit(limitsOf(channel.name()));
             inactivityTimers.arm(channel, out);
-}
-new Bridge(this).configure(out);
-}
+        }
+    }
 
-/** An administrator sets limits for a pattern. The caller puts them in force for the channels that exist. */
+    /** An administrator sets limits for a pattern. The caller puts them in force for the channels that exist. */
     public void limit(QualifiedPattern pattern, OwnLimitsProto limits, boolean isReset) {
         header.patternLimits = header.patternLimits.with(pattern, limits, isReset);
         header.changed();
@@ -363,19 +362,19 @@ new Bridge(this).configure(out);
      */
     public @Nullable Refusal channelRefusal(String name, Owner creator) {
         Refusal refusal = channels.refusal(name, header.settings);
-refusal = refusal != null ? refusal : new Bridge(this).refusal(name);
+        refusal = refusal != null ? refusal : new Bridge(this).refusal(name);
         return refusal != null || channels.byName(name) != null
                 ? refusal
                 : budget().refusal(creator, MemoryCost.ofChannel(name, creator.user()));
     }
 
     /** As {@link #channelRefusal}, for an import or a dead letter, which a view cannot take. */
-public @Nullable Refusal refusalToStore(String name, Owner creator) {
-Refusal refusal = channelRefusal(name, creator);
-return refusal != null ? refusal : new Bridge(this).refusalToStore(name);
-}
+    public @Nullable Refusal refusalToStore(String name, Owner creator) {
+        Refusal refusal = channelRefusal(name, creator);
+        return refusal != null ? refusal : new Bridge(this).refusalToStore(name);
+    }
 
-/** Finds or creates a channel that is not refused. */
+    /** Finds or creates a channel that is not refused. */
     public Channel openChannel(String name, Owner creator, long logIndex, EffectCollector out) {
         Channel known = channels.byName(name);
         if (known != null) {
@@ -386,7 +385,7 @@ return refusal != null ? refusal : new Bridge(this).refusalToStore(name);
         created.touch(out.activeNanos());
         channels.add(created);
         out.add(new ChannelCreated(name));
-new Bridge(this).onCreated(created, out);
+        new Bridge(this).onCreated(created, out);
         inactivityTimers.arm(created, out);
         return created;
     }
@@ -407,14 +406,14 @@ new Bridge(this).onCreated(created, out);
     /** Deletes a channel with its messages and subscriptions. */
     public void deleteChannel(Channel channel, EffectCollector out) {
         new Bridge(this).hide(channel, out);
-delete(channel);
+        delete(channel);
         channels.remove(channel);
         out.add(new ChannelDeleted(channel.name(), channel.id()));
     }
 
     /** Deletes a stream that is no channel of NATS Streaming, with its views. */
-public void deleteStream(Stream stream, EffectCollector out) {
-List.copyOf(stream.channel().views()).forEach(view -> deleteChannel(view, out));
+    public void deleteStream(Stream stream, EffectCollector out) {
+        List.copyOf(stream.channel().views()).forEach(view -> deleteChannel(view, out));
         stream.consumers().onDeleted(out);
         delete(stream.channel());
         streams.remove(stream);

@@ -27,7 +27,7 @@ public record StartPosition(int position, long sequence, long timeDelta) {
     long lastSent(Channel channel, long nowNanos) {
         return switch (position) {
             case NEW_ONLY -> channel.source().last();
-case LAST_RECEIVED -> Math.max(0, channel.lastStored() - 1);
+            case LAST_RECEIVED -> Math.max(0, channel.lastStored() - 1);
             case AT_TIME -> channel.firstSince(sinceNanos(nowNanos)) - 1;
             case AT_SEQUENCE -> behindSequence(channel.source());
             case FIRST -> channel.source().first() - 1;

@@ -44,8 +44,8 @@ final class StateLoader {
     private final TreeMap<Long, Channel> channelOf = new TreeMap<>();
     private final TreeMap<Long, Long> channelIds = new TreeMap<>();
 
-/** The ID of the stream of each view. */
-private final TreeMap<Long, Long> views = new TreeMap<>();
+    /** The ID of the stream of each view. */
+    private final TreeMap<Long, Long> views = new TreeMap<>();
 
     StateLoader(RunIndex runs, IndexStore index, Iterable<Changes.Row> rows) {
         state = new MachineState(runs, index);
@@ -78,7 +78,8 @@ private final TreeMap<Long, Long> views = new TreeMap<>();
             throw new CorruptRowException(e);
         }
         state.restoreLimits();
-views.forEach((id, stream) -> existing(state.channelById(id), "view", id).view(existing(state.channelById(stream), "stream", stream)));
+        views.forEach((id, stream) -> existing(state.channelById(id), "view", id)
+                .view(existing(state.channelById(stream), "stream", stream)));
         channelIds.forEach(
                 (id, channelId) -> channelOf.put(id, existing(state.channelById(channelId), "channel of", id)));
         Map<Long, Consumer> consumers = restoreConsumers();
@@ -128,11 +129,11 @@ views.forEach((id, stream) -> existing(state.channelById(id), "view", id).view(e
                 stored.getIncarnation());
         channel.restore(stored);
         state.channelTable().add(channel);
-if (stored.hasStream()) {
-state.streams().add(channel, stored.getStream());
-} else if (stored.getViewedStream() != 0) {
-views.put(id, stored.getViewedStream());
-}
+        if (stored.hasStream()) {
+            state.streams().add(channel, stored.getStream());
+        } else if (stored.getViewedStream() != 0) {
+            views.put(id, stored.getViewedStream());
+        }
     }
 
     private void readSubscription(ByteString key, SubscriptionRow row) {

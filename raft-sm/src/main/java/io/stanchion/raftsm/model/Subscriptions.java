@@ -1,10 +1,10 @@
 package io.stanchion.raftsm.model;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 
 import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.pending.DeliveryReservation;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.consumer.JetStreamMember;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import java.util.Collection;
 import java.util.List;
@@ -141,9 +141,9 @@ public final class Subscriptions {
         Consumer consumer = subscription.consumer();
         boolean isLast = consumer.isLast(subscription);
         boolean keep = isLast && consumer.outlives(why);
-if (isLast && !keep) {
-JetStreamMembers.leave(consumer, out);
-} else if (!isLast) {
+        if (isLast && !keep) {
+            JetStreamMembers.leave(consumer, out);
+        } else if (!isLast) {
             consumer.leave(subscription);
             reassignmentTarget(consumer, why == EndReason.SESSION_END ? subscription.session() : null)
                     .addReassigned(subscription.pending().takeAll());
@@ -173,12 +173,12 @@ JetStreamMembers.leave(consumer, out);
     }
 
     /** Deletes a consumer of NATS Streaming, and ends all its subscriptions. */
-public void delete(Consumer consumer, EffectCollector out) {
-JetStreamMembers.leave(consumer, out);
-List.copyOf(consumer.members()).forEach(member -> end(member, EndReason.UNSUBSCRIBE, out));
-}
+    public void delete(Consumer consumer, EffectCollector out) {
+        JetStreamMembers.leave(consumer, out);
+        List.copyOf(consumer.members()).forEach(member -> end(member, EndReason.UNSUBSCRIBE, out));
+    }
 
-/** The first member that stays, or else the last to leave. So the end of a session moves each pending range once. */
+    /** The first member that stays, or else the last to leave. So the end of a session moves each pending range once. */
     private static Subscription reassignmentTarget(Consumer consumer, @Nullable ClientSession ending) {
         Subscription newest = consumer.members().get(0);
         for (Subscription member : consumer.members()) {

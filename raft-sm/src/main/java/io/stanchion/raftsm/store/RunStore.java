@@ -1,12 +1,12 @@
 package io.stanchion.raftsm.store;
-import io.stanchion.raftsm.model.row.RunIndex.Run;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeRecord;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.Changes.Trim;
 import io.stanchion.raftsm.model.row.RunIndex;
+import io.stanchion.raftsm.model.row.RunIndex.Run;
 import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import io.stanchion.raftsm.store.codec.RunValue;
@@ -74,14 +74,14 @@ public final class RunStore implements RunIndex, MessageReader {
     }
 
     /** Hides the single messages that a channel has deleted. */
-void hide(long channelId, SequenceRanges deleted) {
-StoredChannel channel = channels.get(channelId);
-if (channel != null) {
-channel.hide(deleted);
-}
-}
+    void hide(long channelId, SequenceRanges deleted) {
+        StoredChannel channel = channels.get(channelId);
+        if (channel != null) {
+            channel.hide(deleted);
+        }
+    }
 
-/** Hides all messages below the new first sequence. */
+    /** Hides all messages below the new first sequence. */
     void trim(Trim trim) {
         StoredChannel channel =
                 trim.newFirst() == CHANNEL_GONE ? channels.remove(trim.channelId()) : channels.get(trim.channelId());
@@ -257,9 +257,9 @@ channel.hide(deleted);
         long next = first;
         while (channel != null) {
             SequenceRanges hidden = channel.hidden();
-next = hidden.nextAbsent(Math.max(next, channel.first()));
-long end = Math.min(Math.min(last, channel.last()), hidden.nextPresent(next) - 1);
-if (next > end) {
+            next = hidden.nextAbsent(Math.max(next, channel.first()));
+            long end = Math.min(Math.min(last, channel.last()), hidden.nextPresent(next) - 1);
+            if (next > end) {
                 return;
             }
             for (PutRun run : page(channel, channelId, next, end)) {
@@ -272,9 +272,9 @@ if (next > end) {
                     RunValue.forEach(run, next, end, withoutRemoved(sink));
                 }
                 next = Math.max(next, Math.min(end, StoredChannel.lastOf(run)) + 1);
-}
-}
-}
+            }
+        }
+    }
 
     private static Sink withoutRemoved(Sink sink) {
         return (sequence, timestampNanos, record) -> {
@@ -298,7 +298,10 @@ if (next > end) {
         }
         List<ByteString> parts = new ArrayList<>(List.of(large.prefix()));
         if (readData(large, parts::add)) {
-            sink.onMessage(run.first(), run.timestampNanos(), ByteString.copyFrom(parts).concat(large.suffix()));
+            sink.onMessage(
+                    run.first(),
+                    run.timestampNanos(),
+                    ByteString.copyFrom(parts).concat(large.suffix()));
         }
     }
 

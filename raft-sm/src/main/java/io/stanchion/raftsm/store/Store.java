@@ -5,10 +5,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.CorruptRowException;
+import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.store.stream.StreamReader;
 import java.io.File;
 import java.io.IOException;
@@ -133,7 +133,9 @@ public final class Store implements AutoCloseable {
             MachineState machine = MachineState.restore(runs, database.index(), database.rows());
             channelsOf(machine).forEach(channel -> runs.restore(channel.id(), channel.first(), channel.last()));
             machine.streams().ownChannels().forEach(channel -> runs.allowHoles(channel.id()));
-machine.channels().forEach(channel -> runs.hide(channel.id(), channel.messages().deleted()));
+            machine.channels()
+                    .forEach(channel ->
+                            runs.hide(channel.id(), channel.messages().deleted()));
             machine.largeMessages().all().forEach(data -> runs.restore(data.id(), 1, data.chunks()));
             return machine;
         } catch (CorruptRowException e) {
@@ -186,7 +188,7 @@ machine.channels().forEach(channel -> runs.hide(channel.id(), channel.messages()
         for (PutRun run : state.drainRuns()) {
             keep(2L * run.records().size() < entryBytes ? copy(run) : run, state);
         }
-state.changeLog().drainDeleted(runs::hide);
+        state.changeLog().drainDeleted(runs::hide);
     }
 
     /**
@@ -221,7 +223,7 @@ state.changeLog().drainDeleted(runs::hide);
 
     private void keep(PutRun run, MachineState state) {
         Stream stream = state.streams().byId(run.channelId());
-if (stream != null && stream.channel().isOfJetStream()) {
+        if (stream != null && stream.channel().isOfJetStream()) {
             runs.allowHoles(run.channelId());
         }
         runs.add(run);

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.store;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.List;
@@ -38,9 +38,9 @@ final class StoredChannel {
     private volatile boolean mayHaveHoles;
 
     /** Messages that are still in their runs, and must not be read. */
-private volatile SequenceRanges hidden = SequenceRanges.EMPTY;
+    private volatile SequenceRanges hidden = SequenceRanges.EMPTY;
 
-StoredChannel(long first, long last) {
+    StoredChannel(long first, long last) {
         this.first = first;
         this.last = last;
     }
@@ -55,14 +55,14 @@ StoredChannel(long first, long last) {
     }
 
     SequenceRanges hidden() {
-return hidden;
-}
+        return hidden;
+    }
 
-void hide(SequenceRanges deleted) {
-hidden = deleted;
-}
+    void hide(SequenceRanges deleted) {
+        hidden = deleted;
+    }
 
-boolean mayHaveHoles() {
+    boolean mayHaveHoles() {
         return mayHaveHoles;
     }
 

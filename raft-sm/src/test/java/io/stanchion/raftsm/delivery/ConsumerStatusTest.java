@@ -1,5 +1,4 @@
 package io.stanchion.raftsm.delivery;
-import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +6,7 @@ import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,13 @@
 package io.stanchion.gateway.jetstream.config;
-import io.stanchion.gateway.service.ExposedChannels;
-import io.stanchion.gateway.core.router.Router;
-import io.stanchion.proto.bridge.BridgeNames;
-import java.util.function.Predicate;
+
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.bridge.BridgeNames;
 import io.stanchion.proto.jetstream.StreamConfig;
+import java.util.function.Predicate;
 
 /**
  * Keeps JetStream from being a way around the permissions of NATS Streaming. On the stream of a channel, a user may do only what the channel's
@@ -32,12 +33,14 @@ public record ChannelAccess(Router router, ExposedChannels exposed) {
     public boolean mayCreate(Permissions user, StreamConfig config) {
         return user.areAll()
                 || config.getSubjectsList().stream()
-                        .filter(subject -> exposed.isExposed(subject) && BridgeNames.streamOf(subject).equals(config.getName()))
+                        .filter(subject -> exposed.isExposed(subject)
+                                && BridgeNames.streamOf(subject).equals(config.getName()))
                         .allMatch(channel -> mayManageChannel(user, channel));
     }
 
     private boolean mayManageChannel(Permissions user, String channel) {
-        return router.streaming().mayPublish(user, channel) && router.streaming().maySubscribe(user, channel, "");
+        return router.streaming().mayPublish(user, channel)
+                && router.streaming().maySubscribe(user, channel, "");
     }
 
     /** @param consumer empty if the server will generate the name */
@@ -49,7 +52,9 @@ public record ChannelAccess(Router router, ExposedChannels exposed) {
             }
             ChannelPermissions channels = user.channels();
             return router.streaming().maySubscribe(user, channel, durable.queueGroup())
-                    && (channels == null || durable.clientId().isEmpty() || channels.allowsClientId(durable.clientId()));
+                    && (channels == null
+                            || durable.clientId().isEmpty()
+                            || channels.allowsClientId(durable.clientId()));
         });
     }
 

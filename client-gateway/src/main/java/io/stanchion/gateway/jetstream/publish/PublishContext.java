@@ -1,7 +1,7 @@
 package io.stanchion.gateway.jetstream.publish;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
 
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.gateway.service.StreamLog;
@@ -20,4 +20,5 @@ public record PublishContext(
         FencedRefusals refusals,
         Responses responses,
         Publishers publishers,
-        StreamTraffic traffic, ChannelAccess channelAccess) {}
+        StreamTraffic traffic,
+        ChannelAccess channelAccess) {}

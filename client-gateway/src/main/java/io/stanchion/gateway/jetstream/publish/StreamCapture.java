@@ -1,8 +1,8 @@
 package io.stanchion.gateway.jetstream.publish;
-import io.stanchion.gateway.core.Sender;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
@@ -94,9 +94,11 @@ public final class StreamCapture implements Subscriber {
         context.traffic().onPublish(message.content().readableBytes());
         ReplyAddress ackTo = noAck ? null : ReplyAddress.of(message);
         try {
-Sender sender = message.sender();
-ApiException.refuseIf(sender != null && !context.channelAccess().mayPublish(sender.permissions(), command.getName()), JetStreamError.CHANNEL_NOT_PERMITTED);
-PublishConditions.Builder conditions =
+            Sender sender = message.sender();
+            ApiException.refuseIf(
+                    sender != null && !context.channelAccess().mayPublish(sender.permissions(), command.getName()),
+                    JetStreamError.CHANNEL_NOT_PERMITTED);
+            PublishConditions.Builder conditions =
                     message.headerBytes() == 0 ? null : PublishHeaders.read(message, command.getName());
             int dataBytes = message.content().readableBytes() - message.headerBytes();
             ApiException.refuseIf(

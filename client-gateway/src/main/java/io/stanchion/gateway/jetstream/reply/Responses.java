@@ -15,9 +15,9 @@ import java.nio.charset.StandardCharsets;
 /** Sends responses and status messages. Thread-safe. */
 public final class Responses {
     /** All client libraries report a pull with an unknown 409 status as an error. */
-public static final String CHANNEL_NOT_PERMITTED = "409 Permissions Violation For This Channel";
+    public static final String CHANNEL_NOT_PERMITTED = "409 Permissions Violation For This Channel";
 
-public static final String API_LEVEL_REQUIRED = "412 Required Api Level";
+    public static final String API_LEVEL_REQUIRED = "412 Required Api Level";
 
     private final Router router;
     private final Replies replies;

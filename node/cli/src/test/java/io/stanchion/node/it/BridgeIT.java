@@ -1,28 +1,24 @@
 package io.stanchion.node.it;
-import java.io.IOException;
+
+import static io.stanchion.node.it.JetStreamClient.eventually;
+import static io.stanchion.node.it.RawSubscription.sequences;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.proto.stan.PubMsg;
+import io.stanchion.proto.stan.StartPosition;
 import io.stanchion.proto.stan.SubscriptionRequest;
 import io.stanchion.testkit.Soak;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import java.util.ArrayList;
-import com.google.protobuf.ByteString;
-import io.stanchion.proto.stan.PubMsg;
-import org.junit.jupiter.api.DisplayName;
-import java.util.List;
-import io.stanchion.proto.stan.MsgProto;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static io.stanchion.node.it.JetStreamClient.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-
-import static io.stanchion.node.it.RawSubscription.sequences;
-import io.stanchion.proto.stan.StartPosition;
+import org.junit.jupiter.api.TestInstance;
 
 /** NATS Streaming and JetStream on one channel. All tests share one node, and each has channels of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -70,7 +66,11 @@ class BridgeIT {
     }
 
     private void createConsumer(String stream, String name) throws IOException {
-        js.api("CONSUMER.CREATE." + stream + "." + name, "'stream_name':'" + stream + "','config':{'durable_name':'" + name + "','ack_policy':'explicit'}").succeeds();
+        js.api(
+                        "CONSUMER.CREATE." + stream + "." + name,
+                        "'stream_name':'" + stream + "','config':{'durable_name':'" + name
+                                + "','ack_policy':'explicit'}")
+                .succeeds();
     }
 
     private static List<Long> sequencesOf(List<JetStreamFrame> frames) {
@@ -86,7 +86,8 @@ class BridgeIT {
         createConsumer("open:both", "C");
 
         List<JetStreamFrame> pulled = pull("open:both.C", 3).receives(1, 2, 3);
-        List<MsgProto> delivered = client.subscribe("open.both", BridgeIT::fromStart).take(3);
+        List<MsgProto> delivered =
+                client.subscribe("open.both", BridgeIT::fromStart).take(3);
 
         for (int i = 0; i < 3; i++) {
             MsgProto expected = MsgProto.newBuilder()
@@ -99,7 +100,9 @@ class BridgeIT {
         }
         assertThat(RawSubscription.texts(delivered)).containsExactly("a", "b", "c");
         pulled.get(2).hasHeader("Color", "red");
-        js.api("STREAM.INFO.open:both").has("'config':{'subjects':['open.both'],'metadata':{'stanchion.channel':'open.both'}},'state':{'messages':3,'first_seq':1,'last_seq':3}");
+        js.api("STREAM.INFO.open:both")
+                .has(
+                        "'config':{'subjects':['open.both'],'metadata':{'stanchion.channel':'open.both'}},'state':{'messages':3,'first_seq':1,'last_seq':3}");
     }
 
     @Test
@@ -108,14 +111,18 @@ class BridgeIT {
         RawSubscription subscriber = client.subscribe("open.core", BridgeIT::fromStart);
         JetStreamInbox plain = js.subscribe("open.core");
         js.api("STREAM.INFO.open:core").succeeds();
-        PubMsg.Builder request = PubMsg.newBuilder().setClientId(client.clientId()).setGuid("g").setSubject("open.core");
+        PubMsg.Builder request =
+                PubMsg.newBuilder().setClientId(client.clientId()).setGuid("g").setSubject("open.core");
         stan.publish("open.core", request.setReply("answers\r\nEvil: 1").build());
         js.send("open.core", null, "plain");
 
         assertThat(RawSubscription.texts(subscriber.take(2))).containsExactly("", "plain");
         assertThat(plain.next().body()).isEqualTo("plain");
         createConsumer("open:core", "C");
-        pull("open:core.C", 1).next().hasHeader("Stan-Reply", "answers  Evil: 1").hasHeader("Evil", "");
+        pull("open:core.C", 1)
+                .next()
+                .hasHeader("Stan-Reply", "answers  Evil: 1")
+                .hasHeader("Evil", "");
     }
 
     @Test
@@ -126,9 +133,12 @@ class BridgeIT {
         js.publish("open.large", large, "Color: red").has("'seq':2");
         createConsumer("open:large", "C");
 
-        assertThat(pull("open:large.C", 2).receives(1, 2)).allMatch(frame -> frame.subject().equals("open.large") && frame.body().equals(large));
+        assertThat(pull("open:large.C", 2).receives(1, 2))
+                .allMatch(frame ->
+                        frame.subject().equals("open.large") && frame.body().equals(large));
         assertThat(client.subscribe("open.large", BridgeIT::fromStart).take(2))
-                .allMatch(message -> message.getData().size() == large.length() && message.getUnknownFields().asMap().isEmpty());
+                .allMatch(message -> message.getData().size() == large.length()
+                        && message.getUnknownFields().asMap().isEmpty());
     }
 
     @Test
@@ -137,7 +147,8 @@ class BridgeIT {
         RawSession client = session();
         String consumer = "open:durable." + client.clientId() + ":d";
         client.publish("open.durable", "1", "2", "3", "4");
-        RawSubscription old = client.subscribe("open.durable", options -> fromStart(options).setDurableName("d"));
+        RawSubscription old =
+                client.subscribe("open.durable", options -> fromStart(options).setDurableName("d"));
         old.take(4);
         old.ack(1, 3);
         pull(consumer, 1).next().hasStatus("409 Consumer is push based");
@@ -153,7 +164,8 @@ class BridgeIT {
         js.ack(pulled.get(0), "+ACK");
         js.ack(pulled.get(2), "+ACK");
 
-        RawSubscription back = client.subscribe("open.durable", options -> fromStart(options).setDurableName("d"));
+        RawSubscription back =
+                client.subscribe("open.durable", options -> fromStart(options).setDurableName("d"));
         pulls.next().hasStatus("409 Leadership Change");
         back.awaitRedelivered("4");
         client.publish("open.durable", "6");
@@ -186,7 +198,8 @@ class BridgeIT {
                 JetStreamClient puller = new JetStreamClient(new JetStreamServer.Nodes(three));
                 RawStanClient member = new RawStanClient(puller.port(), three.clusterId())) {
             RawSession client = session(member, "worker");
-            RawSubscription old = client.subscribe("open.jobs", options -> inGroup(options).setMaxInFlight(2));
+            RawSubscription old =
+                    client.subscribe("open.jobs", options -> inGroup(options).setMaxInFlight(2));
             client.publish("open.jobs", "1", "2", "3", "4");
             String next = JetStreamClient.API + "CONSUMER.MSG.NEXT.open:jobs.q:d:g";
             assertThat(sequences(old.take(2))).containsExactly(1L, 2L);
@@ -195,7 +208,8 @@ class BridgeIT {
             puller.ack(pulled.get(0), "+ACK");
 
             three.stopLeader();
-            eventually(() -> puller.api("CONSUMER.INFO.open:jobs.q:d:g").has("'num_ack_pending':2,'ack_floor':{'stream_seq':1}"));
+            eventually(() -> puller.api("CONSUMER.INFO.open:jobs.q:d:g")
+                    .has("'num_ack_pending':2,'ack_floor':{'stream_seq':1}"));
             List<Long> again = new ArrayList<>(sequences(old.drain()));
             old.close();
             client.publish("open.jobs", "5");
@@ -227,7 +241,8 @@ class BridgeIT {
         client.publish("open.gap", "1", "2", "3");
         js.api("STREAM.MSG.DELETE.open:gap", "'seq':2").has("'success':true");
 
-        RawSubscription subscriber = client.subscribe("open.gap", options -> fromStart(options).setMaxInFlight(1));
+        RawSubscription subscriber =
+                client.subscribe("open.gap", options -> fromStart(options).setMaxInFlight(1));
         subscriber.awaitNew("1");
         subscriber.ack(1);
         subscriber.awaitNew("3");
@@ -238,13 +253,15 @@ class BridgeIT {
 
     @Test
     void shouldShowAChannelInsideAStreamAsAView() throws IOException {
-        js.api("STREAM.CREATE.VIEWED", "'name':'VIEWED','subjects':['open.viewed.>']").succeeds();
+        js.api("STREAM.CREATE.VIEWED", "'name':'VIEWED','subjects':['open.viewed.>']")
+                .succeeds();
         js.store("open.viewed.us", "open.viewed.eu", "open.viewed.us");
         RawSession client = session();
         client.publish("open.viewed.eu", "old");
         js.store("open.viewed.us");
 
-        RawSubscription subscriber = client.subscribe("open.viewed.eu", options -> fromStart(options).setMaxInFlight(1));
+        RawSubscription subscriber =
+                client.subscribe("open.viewed.eu", options -> fromStart(options).setMaxInFlight(1));
         assertThat(subscriber.take().getSequence()).isEqualTo(2);
         subscriber.ack(2);
         subscriber.awaitNew("old");

@@ -1,22 +1,23 @@
 package io.stanchion.node.it;
-import java.io.IOException;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.HashMap;
-import java.util.Locale;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import org.junit.jupiter.api.TestInstance;
-import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.streaming.StreamingConnection;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Neither protocol opens what the permissions of the other deny. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -82,7 +83,9 @@ class BridgePermissionsIT {
         io.nats.client.Subscription inbox = nats.subscribe(nats.createInbox());
         nats.publish(subject, inbox.getSubject(), JsonReply.quoted(body).getBytes(UTF_8));
         Message answer = inbox.nextMessage(TIMEOUT);
-        return answer.isStatusMessage() ? answer.getStatus().getMessage().toLowerCase(Locale.ROOT) : new String(answer.getData(), UTF_8);
+        return answer.isStatusMessage()
+                ? answer.getStatus().getMessage().toLowerCase(Locale.ROOT)
+                : new String(answer.getData(), UTF_8);
     }
 
     private static String api(Connection nats, String subject, String body) throws InterruptedException {
@@ -110,7 +113,8 @@ class BridgePermissionsIT {
                         api(modern, "STREAM.CREATE.unborn", "{'name':'unborn'}")))
                 .allMatch(answer -> answer.contains(REFUSED));
         JsonReply.parse(api(root, "STREAM.INFO.secret", "")).has("'state':{'messages':1,'consumer_count':1}");
-        JsonReply.parse(api(modern, "STREAM.CREATE.NATIVE", "{'name':'NATIVE','subjects':['native.>']}")).succeeds();
+        JsonReply.parse(api(modern, "STREAM.CREATE.NATIVE", "{'name':'NATIVE','subjects':['native.>']}"))
+                .succeeds();
         JsonReply.parse(ask(modern, "native.a", "own")).has("'seq':1");
         JsonReply.parse(api(modern, "STREAM.MSG.GET.NATIVE", "{'seq':1}")).succeeds();
     }
@@ -119,7 +123,12 @@ class BridgePermissionsIT {
     void shouldLetAUserOfOneQueueGroupPullOnlyThere() throws Exception {
         StreamingConnection root = streaming("root");
         for (String group : List.of("workers", "auditors")) {
-            root.subscribe("jobs", group, new Received(), ClusterTestBase.options().durableName("d").build()).close();
+            root.subscribe(
+                            "jobs",
+                            group,
+                            new Received(),
+                            ClusterTestBase.options().durableName("d").build())
+                    .close();
         }
         ClusterTestBase.publish(root, "jobs", "job");
         Connection worker = nats("worker");
@@ -136,7 +145,11 @@ class BridgePermissionsIT {
     @Test
     void shouldKeepADurableForItsUser() throws Exception {
         StreamingConnection ann = streaming("ann");
-        ann.subscribe("mail", new Received(), ClusterTestBase.options().durableName("d").build()).close();
+        ann.subscribe(
+                        "mail",
+                        new Received(),
+                        ClusterTestBase.options().durableName("d").build())
+                .close();
         ClusterTestBase.publish(ann, "mail", "first", "second");
         Connection owner = nats("ann");
         Connection bob = nats("bob");
@@ -147,7 +160,10 @@ class BridgePermissionsIT {
         assertThat(List.of(
                         api(bob, next, ""),
                         api(bob, "CONSUMER.DELETE.mail.ann:d", ""),
-                        api(bob, "CONSUMER.CREATE.mail.ann:d", "{'stream_name':'mail','config':{'durable_name':'ann:d','ack_policy':'explicit'}}")))
+                        api(
+                                bob,
+                                "CONSUMER.CREATE.mail.ann:d",
+                                "{'stream_name':'mail','config':{'durable_name':'ann:d','ack_policy':'explicit'}}")))
                 .allMatch(answer -> answer.contains("another user"));
         bob.publish("$JS.ACK.mail.ann:d.1.1.1.1.0", new byte[0]);
         JsonReply.parse(api(bob, "CONSUMER.INFO.mail.ann:d", "")).has("'num_ack_pending':1");
@@ -158,7 +174,8 @@ class BridgePermissionsIT {
     void shouldApplyTheDenialOfASubjectToItsExposedChannel() throws Exception {
         StreamingConnection classic = streaming("classic");
 
-        assertThatThrownBy(() -> ClusterTestBase.publish(classic, "alarms", "forged")).hasMessageContaining(REFUSED);
+        assertThatThrownBy(() -> ClusterTestBase.publish(classic, "alarms", "forged"))
+                .hasMessageContaining(REFUSED);
         assertThatThrownBy(() -> classic.subscribe("salaries", new Received())).hasMessageContaining(REFUSED);
         Received other = ClusterTestBase.subscribe(classic, "other", ClusterTestBase.options());
         ClusterTestBase.publish(classic, "other", "allowed");
@@ -172,8 +189,10 @@ class BridgePermissionsIT {
         StreamingConnection viewer = streaming("viewer");
 
         assertThatThrownBy(() -> classic.subscribe("viewed.eu", new Received())).hasMessageContaining(REFUSED);
-        assertThatThrownBy(() -> ClusterTestBase.publish(classic, "viewed.eu", "forged")).hasMessageContaining(REFUSED);
-        assertThatThrownBy(() -> ClusterTestBase.publish(viewer, "viewed.us", "forged")).hasMessageContaining(REFUSED);
+        assertThatThrownBy(() -> ClusterTestBase.publish(classic, "viewed.eu", "forged"))
+                .hasMessageContaining(REFUSED);
+        assertThatThrownBy(() -> ClusterTestBase.publish(viewer, "viewed.us", "forged"))
+                .hasMessageContaining(REFUSED);
         Received viewed = ClusterTestBase.subscribe(viewer, "viewed.eu", ClusterTestBase.options());
         ClusterTestBase.publish(viewer, "viewed.eu", "allowed");
         viewed.awaitTexts("allowed");

@@ -1,28 +1,8 @@
 package io.stanchion.node.it;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ExecutorService;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.Executors;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.Future;
-import io.stanchion.testkit.Documents;
-import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.Test;
-import io.stanchion.testkit.Soak;
-import java.util.regex.Pattern;
-import java.util.Map;
-import java.util.Set;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
@@ -35,6 +15,24 @@ import io.nats.client.api.ConsumerInfo;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
 import io.nats.streaming.SubscriptionOptions;
+import io.stanchion.testkit.Documents;
+import io.stanchion.testkit.Soak;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** Follows {@code deploy/docs/moving-to-jetstream.md} with the public client libraries, while orders are published and processed. */
 class MovingToJetStreamIT {
@@ -55,9 +53,12 @@ class MovingToJetStreamIT {
 
     @Test
     void shouldRunEveryJavaExampleOfTheGuide() {
-        String source = Documents.text(Documents.files(".*/MovingToJetStreamIT.java").get(0));
+        String source =
+                Documents.text(Documents.files(".*/MovingToJetStreamIT.java").get(0));
 
-        assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(Documents.text(GUIDE)).results())
+        assertThat(Pattern.compile("(?s)```java\n(.*?)```")
+                        .matcher(Documents.text(GUIDE))
+                        .results())
                 .hasSize(4)
                 .allSatisfy(example -> assertThat(source).containsIgnoringWhitespaces(example.group(1)));
     }
@@ -106,8 +107,11 @@ class MovingToJetStreamIT {
     }
 
     private static String configuration() {
- return Documents.codeOf(GUIDE).stream().filter(code -> code.startsWith("jetstream")).findFirst().orElseThrow() + "\n";
- }
+        return Documents.codeOf(GUIDE).stream()
+                        .filter(code -> code.startsWith("jetstream"))
+                        .findFirst()
+                        .orElseThrow() + "\n";
+    }
 
     private void assertAllProcessed(Connection nats) throws Exception {
         await().untilAsserted(() -> {
@@ -116,7 +120,8 @@ class MovingToJetStreamIT {
             assertThat(group.getAckFloor().getStreamSequence()).isEqualTo(confirmed.size());
         });
         assertThat(sequencesOfOrder.keySet()).isEqualTo(confirmed);
-        assertThat(sequencesOfOrder).allSatisfy((id, sequences) -> assertThat(sequences).containsExactly(Long.valueOf(id)));
+        assertThat(sequencesOfOrder)
+                .allSatisfy((id, sequences) -> assertThat(sequences).containsExactly(Long.valueOf(id)));
         assertThat(repeated).hasValueLessThan(confirmed.size() / 2);
     }
 
@@ -134,11 +139,16 @@ class MovingToJetStreamIT {
         processedBy.clear();
         await().untilAsserted(() -> assertThat(processedBy)
                 .containsKeys(workers)
-                .allSatisfy((worker, orders) -> assertThat(orders.get() >= ORDERS_PER_STEP || !List.of(workers).contains(worker)).as(worker).isTrue()));
+                .allSatisfy((worker, orders) -> assertThat(orders.get() >= ORDERS_PER_STEP
+                                || !List.of(workers).contains(worker))
+                        .as(worker)
+                        .isTrue()));
     }
 
     private void process(String worker, long sequence, byte[] order) {
-        if (!sequencesOfOrder.computeIfAbsent(new String(order, UTF_8), id -> ConcurrentHashMap.newKeySet()).add(sequence)) {
+        if (!sequencesOfOrder
+                .computeIfAbsent(new String(order, UTF_8), id -> ConcurrentHashMap.newKeySet())
+                .add(sequence)) {
             repeated.incrementAndGet();
         }
         processedBy.computeIfAbsent(worker, name -> new AtomicInteger()).incrementAndGet();
@@ -152,16 +162,23 @@ class MovingToJetStreamIT {
     }
 
     private static Publisher newPublisher(Connection nats) throws IOException {
-        JetStream jetStream = nats.jetStream(io.nats.client.JetStreamOptions.builder().requestTimeout(TIMEOUT).build());
+        JetStream jetStream = nats.jetStream(io.nats.client.JetStreamOptions.builder()
+                .requestTimeout(TIMEOUT)
+                .build());
         return id -> {
             byte[] order = id.getBytes(UTF_8);
-            jetStream.publish("orders.eu", order, PublishOptions.builder().messageId(id).build());
+            jetStream.publish(
+                    "orders.eu", order, PublishOptions.builder().messageId(id).build());
         };
     }
 
     private Subscription startOldWorker(String worker, StreamingConnection streaming) throws Exception {
-        SubscriptionOptions options = new SubscriptionOptions.Builder().durableName("billing").deliverAllAvailable().build();
-        Subscription subscription = streaming.subscribe("orders.eu", "workers", message -> process(worker, message.getSequence(), message.getData()), options);
+        SubscriptionOptions options = new SubscriptionOptions.Builder()
+                .durableName("billing")
+                .deliverAllAvailable()
+                .build();
+        Subscription subscription = streaming.subscribe(
+                "orders.eu", "workers", message -> process(worker, message.getSequence(), message.getData()), options);
         return subscription;
     }
 

@@ -1,6 +1,4 @@
 package io.stanchion.node.delivery;
-import java.util.Objects;
-import io.stanchion.raftsm.delivery.SkippedMessages;
 
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.stan.metrics.StanCounters;
@@ -21,6 +19,7 @@ import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.MemberBuffer;
 import io.stanchion.raftsm.delivery.MemberPrefetch;
+import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
@@ -38,6 +37,7 @@ import io.stanchion.raftsm.effect.Effect.TermBegun;
 import io.stanchion.raftsm.model.view.Listing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -149,8 +149,8 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
             dispatchers.begin(taken.deliveredUntilNanos(), taken.consumers());
             deliveredUntilNanos = taken.deliveredUntilNanos();
         } else if (effect instanceof Effect.MessagesDeleted deleted) {
-new SkippedMessages(dispatchers).onDeleted(deleted.channelId(), deleted.deleted());
-} else if (effect instanceof StreamMessagesChanged changed) {
+            new SkippedMessages(dispatchers).onDeleted(deleted.channelId(), deleted.deleted());
+        } else if (effect instanceof StreamMessagesChanged changed) {
             withJetStream(consumers -> consumers.onStreamChanged(changed.change()));
         } else if (effect instanceof JetStreamMemberChanged changed) {
             withJetStream(consumers -> consumers.onMember(changed.consumer(), changed.member(), changed.isCreated()));
@@ -320,16 +320,16 @@ new SkippedMessages(dispatchers).onDeleted(deleted.channelId(), deleted.deleted(
     }
 
     /** A node without JetStream sends nothing. */
-@Override
-public void deliverMatches(long consumer, Delivery delivery) {
-withJetStream(consumers -> Objects.requireNonNull(jetStream).views().add(consumer, delivery, match -> {
-if (dispatchers.isPending(match)) {
-deliver(match);
-}
-}));
-}
+    @Override
+    public void deliverMatches(long consumer, Delivery delivery) {
+        withJetStream(consumers -> Objects.requireNonNull(jetStream).views().add(consumer, delivery, match -> {
+            if (dispatchers.isPending(match)) {
+                deliver(match);
+            }
+        }));
+    }
 
-@Override
+    @Override
     public MemberBuffer openBuffer(Delivery first, MemberPrefetch owner) {
         return groupPrefetcher.open(first, owner);
     }

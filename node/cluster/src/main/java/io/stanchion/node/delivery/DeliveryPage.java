@@ -1,5 +1,4 @@
 package io.stanchion.node.delivery;
-import io.stanchion.proto.StreamRecords;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
@@ -11,6 +10,7 @@ import io.stanchion.node.delivery.large.LargeMessage;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
+import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.Varints;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.pending.Span;
@@ -141,7 +141,7 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
             return;
         }
         ByteString record = StreamRecords.withoutStreamFields(stored);
-int at = bytes(count);
+        int at = bytes(count);
         int endMax = at + channelField.length + record.size() + OVERHEAD_BYTES_MAX;
         if (endMax > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(endMax, 2 * bytes.length));

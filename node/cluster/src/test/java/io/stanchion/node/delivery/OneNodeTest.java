@@ -1,5 +1,4 @@
 package io.stanchion.node.delivery;
-import io.stanchion.gateway.service.ExposedChannels;
 
 import static io.stanchion.node.delivery.LeaderFixture.MILLI;
 import static io.stanchion.node.delivery.LeaderFixture.SECOND;
@@ -19,6 +18,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.AckSink;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.stan.SessionView;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanService;
@@ -120,7 +120,8 @@ class OneNodeTest {
                                 acks,
                                 sessions,
                                 inbox -> null,
-                                channel -> List.of(), ExposedChannels.NONE,
+                                channel -> List.of(),
+                                ExposedChannels.NONE,
                                 () -> true),
                         new StanCounters())
                 .start();

@@ -1,5 +1,4 @@
 package io.stanchion.node.server;
-import io.stanchion.gateway.service.ExposedChannels;
 
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Requests;
@@ -12,6 +11,7 @@ import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WarmUp;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
@@ -277,7 +277,11 @@ final class ClientServices {
                 acks.uncommitted(),
                 new ReplicaSessions(replica.machine()),
                 names,
-                channel -> deadLetters.originsOf(channel), jetStream == null ? ExposedChannels.NONE : jetStream.exposedIn(account.isEmpty() ? config.accounts().streaming() : account),
+                channel -> deadLetters.originsOf(channel),
+                jetStream == null
+                        ? ExposedChannels.NONE
+                        : jetStream.exposedIn(
+                                account.isEmpty() ? config.accounts().streaming() : account),
                 allNodesInTouch);
         return factory.create(subjects, ports, counters);
     }

@@ -136,7 +136,10 @@ public final class JetStreamConsumers {
             onReply.accept(NO_RESPONDERS);
             return;
         } else if (request.hasPull()) {
-            demand.pull(request.getPull(), request.getRestrictedUser(), () -> onReply.accept(ConsumerReply.getDefaultInstance()));
+            demand.pull(
+                    request.getPull(),
+                    request.getRestrictedUser(),
+                    () -> onReply.accept(ConsumerReply.getDefaultInstance()));
             return;
         }
         long until = 0;

@@ -212,10 +212,10 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     // Clients
 
     boolean mayBeUsedBy(String restrictedUser) {
-return member.mayBeUsedBy(restrictedUser);
-}
+        return member.mayBeUsedBy(restrictedUser);
+    }
 
-boolean hasAcks() {
+    boolean hasAcks() {
         return sender.hasAcks();
     }
 
@@ -250,16 +250,16 @@ boolean hasAcks() {
         Destination inbox =
                 new Destination(state.account(), request.getInbox(), "", Recipient.ofJetStream(request.getRequester()));
         Status refusal = Status.PUSH_BASED;
-if (!member.mayBeUsedBy(restrictedUser)) {
-refusal = Status.OF_ANOTHER_USER;
-} else if (receivers instanceof WaitingPulls pulls && !member.isHeldBySubscriber()) {
-member.takeFromOffline();
+        if (!member.mayBeUsedBy(restrictedUser)) {
+            refusal = Status.OF_ANOTHER_USER;
+        } else if (receivers instanceof WaitingPulls pulls && !member.isHeldBySubscriber()) {
+            member.takeFromOffline();
             activeNanos = now;
             refusal = Status.ofExceededLimit(request, state.config());
             refusal = refusal != null || !request.getNoWait() ? refusal : refusalOfNoWait(request);
             if (refusal == null && pulls.hasRoom(state.config().getMaxWaiting(), now)) {
                 pulls.add(inbox, request, onEnded, now);
-member.onServed();
+                member.onServed();
                 return;
             } else if (refusal == null && request.getIdleHeartbeatNanos() <= 0) {
                 refusal = Status.TOO_MANY_WAITING; // a client with heartbeats notices the silence, and does not ask
@@ -356,9 +356,10 @@ member.onServed();
                     .setStream(state.stream())
                     .setName(state.record().getName())
                     .setConsumer(member.id())
-                    .setTerm(term).build());
-}
-member.onServed();
+                    .setTerm(term)
+                    .build());
+        }
+        member.onServed();
     }
 
     /** When the consumer is deleted unless a client uses it. */
@@ -417,23 +418,23 @@ member.onServed();
     }
 
     @Override
-public boolean isWaiting() {
-return receivers.isActive();
-}
+    public boolean isWaiting() {
+        return receivers.isActive();
+    }
 
-@Override
-public void endRequests() {
-if (receivers instanceof WaitingPulls pulls) {
-pulls.endAll(Status.RESUMED);
-}
-}
+    @Override
+    public void endRequests() {
+        if (receivers instanceof WaitingPulls pulls) {
+            pulls.endAll(Status.RESUMED);
+        }
+    }
 
-@Override
-public List<Range> takeDue() {
-return redeliveries.takeDue();
-}
+    @Override
+    public List<Range> takeDue() {
+        return redeliveries.takeDue();
+    }
 
-@Override
+    @Override
     public void takeOver(Range range) {
         int earlier = Math.max(0, range.redeliveries() - 1); // the dispatcher has counted the next delivery already
         member.pending()

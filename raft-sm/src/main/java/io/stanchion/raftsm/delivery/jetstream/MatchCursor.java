@@ -134,10 +134,10 @@ final class MatchCursor {
     /** Catches up with the consumer's position. */
     void follow() {
         if (scan != null && !isCounted && member.isShared()) {
-return; // otherwise busy subscribers would make each scan obsolete
-}
-long moved = member.position();
-if (moved > Math.max(position, scannedUntil) && moved >= member.firstStored()) {
+            return; // otherwise busy subscribers would make each scan obsolete
+        }
+        long moved = member.position();
+        if (moved > Math.max(position, scannedUntil) && moved >= member.firstStored()) {
             forget(); // messages were passed that this cursor has not seen
         } else if (moved > position) {
             count -= matches.remove(0, moved);

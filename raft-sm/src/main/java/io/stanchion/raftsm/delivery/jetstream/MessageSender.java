@@ -70,12 +70,13 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         this.sink = sink;
         this.parts = parts;
         config = state.config();
-        message = new OutgoingMessage(state.stream(), state.channel(), state.record().getName());
+        message = new OutgoingMessage(
+                state.stream(), state.channel(), state.record().getName());
         JetStreamProgress reported = state.record().getProgress();
         deliveredNanos = reported.getDeliveredNanos();
         if (member.isShared()) {
-maybeDelivered = Integer.MAX_VALUE; // the reserved sequence of the consumer is the only bound
-} else if (!isCreated && hasAcks()) {
+            maybeDelivered = Integer.MAX_VALUE; // the reserved sequence of the consumer is the only bound
+        } else if (!isCreated && hasAcks()) {
             maybeDelivered = Math.max(
                     reported.getMaybeDelivered(), reported.getReservedConsumerSeq() - reported.getConsumerSeq());
             member.markMaybeDeliveredUntil(maybeDelivered > 0 ? state.deliverableUntil() : 0);

@@ -21,7 +21,7 @@ public final class OutgoingMessage {
     private static final int NUMBERS_BYTES_MAX = 5 * 20;
 
     private final String stream;
-private final ByteString channel;
+    private final ByteString channel;
     private final int prefixLength;
     private final byte[] ackSubject;
     private int ackSubjectLength;
@@ -37,8 +37,8 @@ private final ByteString channel;
     private @Nullable LargeRecord large;
 
     /** @param channel the subject of a message that has none */
-OutgoingMessage(String stream, String channel, String consumer) {
-this.channel = ByteString.copyFromUtf8(channel);
+    OutgoingMessage(String stream, String channel, String consumer) {
+        this.channel = ByteString.copyFromUtf8(channel);
         byte[] prefix = ("$JS.ACK." + stream + "." + consumer).getBytes(StandardCharsets.UTF_8);
         this.stream = stream;
         prefixLength = prefix.length;

@@ -1,6 +1,4 @@
 package io.stanchion.raftsm.delivery.jetstream;
-import java.util.List;
-import java.util.ArrayList;
 
 import static java.util.Objects.requireNonNull;
 
@@ -12,6 +10,8 @@ import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.pending.Span;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,16 +90,16 @@ final class Redeliveries {
     }
 
     /** Removes and returns all due ranges. */
-List<Range> takeDue() {
-List<Range> due = new ArrayList<>(0);
-for (Range range = firstDue(); range != null; range = firstDue()) {
-pending.remove(range.first(), range.last());
-due.add(range);
-}
-return due;
-}
+    List<Range> takeDue() {
+        List<Range> due = new ArrayList<>(0);
+        for (Range range = firstDue(); range != null; range = firstDue()) {
+            pending.remove(range.first(), range.last());
+            due.add(range);
+        }
+        return due;
+    }
 
-/** When the next range becomes due; {@code Long.MAX_VALUE} if all are due already. */
+    /** When the next range becomes due; {@code Long.MAX_VALUE} if all are due already. */
     long nextDeadline() {
         Range next = member.index().firstDueAfter(DUE);
         return next == null ? Long.MAX_VALUE : next.deadlineNanos();

@@ -251,12 +251,12 @@ final class WaitingPulls implements Receivers {
 
     @Override
     public void close() {
-endAll(Status.DELETED);
-}
+        endAll(Status.DELETED);
+    }
 
-void endAll(Status status) {
-while (!pulls.isEmpty()) {
-end(pulls.remove(), status);
+    void endAll(Status status) {
+        while (!pulls.isEmpty()) {
+            end(pulls.remove(), status);
         }
     }
 }

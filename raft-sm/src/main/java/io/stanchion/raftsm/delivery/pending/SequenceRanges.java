@@ -76,49 +76,49 @@ public final class SequenceRanges {
     }
 
     /** Returns the sequences from {@code first} on. */
-public SequenceRanges from(long first) {
-if (bounds.length == 0 || bounds[0] >= first) {
-return this;
-}
-long[] cut = Arrays.copyOfRange(bounds, 2 * indexAtOrAfter(first), bounds.length);
-if (cut.length > 0) {
-cut[0] = Math.max(first, cut[0]);
-}
-return new SequenceRanges(cut);
-}
+    public SequenceRanges from(long first) {
+        if (bounds.length == 0 || bounds[0] >= first) {
+            return this;
+        }
+        long[] cut = Arrays.copyOfRange(bounds, 2 * indexAtOrAfter(first), bounds.length);
+        if (cut.length > 0) {
+            cut[0] = Math.max(first, cut[0]);
+        }
+        return new SequenceRanges(cut);
+    }
 
-/** Returns these sequences and one that is not among them. */
-public SequenceRanges with(long sequence) {
-long[] more = Arrays.copyOf(bounds, bounds.length + 2);
-Arrays.fill(more, bounds.length, more.length, sequence);
-Arrays.sort(more);
-return new SequenceRanges(more).merged();
-}
+    /** Returns these sequences and one that is not among them. */
+    public SequenceRanges with(long sequence) {
+        long[] more = Arrays.copyOf(bounds, bounds.length + 2);
+        Arrays.fill(more, bounds.length, more.length, sequence);
+        Arrays.sort(more);
+        return new SequenceRanges(more).merged();
+    }
 
-/** Returns the sequences of {@code first..last} that are not among these. No range may be adjacent to the next. */
-public SequenceRanges complement(long first, long last) {
-LongStream.Builder others = LongStream.builder();
-for (long next = nextAbsent(first); next <= last; ) {
-long end = Math.min(last, nextPresent(next) - 1);
-others.add(next).add(end);
-next = nextAbsent(end + 1);
-}
-return new SequenceRanges(others.build().toArray());
-}
+    /** Returns the sequences of {@code first..last} that are not among these. No range may be adjacent to the next. */
+    public SequenceRanges complement(long first, long last) {
+        LongStream.Builder others = LongStream.builder();
+        for (long next = nextAbsent(first); next <= last; ) {
+            long end = Math.min(last, nextPresent(next) - 1);
+            others.add(next).add(end);
+            next = nextAbsent(end + 1);
+        }
+        return new SequenceRanges(others.build().toArray());
+    }
 
-/** The first sequence from this one on that is among these; {@code Long.MAX_VALUE} if there is none. */
-public long nextPresent(long sequence) {
-int range = indexAtOrAfter(sequence);
-return range < ranges() ? Math.max(sequence, first(range)) : Long.MAX_VALUE;
-}
+    /** The first sequence from this one on that is among these; {@code Long.MAX_VALUE} if there is none. */
+    public long nextPresent(long sequence) {
+        int range = indexAtOrAfter(sequence);
+        return range < ranges() ? Math.max(sequence, first(range)) : Long.MAX_VALUE;
+    }
 
-/** The first sequence from this one on that is not among these. No range may be adjacent to the next. */
-public long nextAbsent(long sequence) {
-int range = indexAtOrAfter(sequence);
-return range < ranges() && first(range) <= sequence ? last(range) + 1 : sequence;
-}
+    /** The first sequence from this one on that is not among these. No range may be adjacent to the next. */
+    public long nextAbsent(long sequence) {
+        int range = indexAtOrAfter(sequence);
+        return range < ranges() && first(range) <= sequence ? last(range) + 1 : sequence;
+    }
 
-/** The same sequences, in which no range is adjacent to the next. */
+    /** The same sequences, in which no range is adjacent to the next. */
     SequenceRanges merged() {
         long[] joined = new long[bounds.length];
         int length = 0;

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery.state;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 /**
  * The replicated state of a consumer, without its members.
@@ -26,13 +26,37 @@ public record ConsumerState(
         String queueGroup,
         long lastSent,
         long reservedSequence,
-        Owner owner, long sourceId, SequenceRanges deleted) {
-/** A consumer of a channel that has all its messages itself. */
-public ConsumerState(long id, long channelId, String channel, long firstStored, long lastStored, String durableName, String queueGroup, long lastSent, long reservedSequence, Owner owner) {
-this(id, channelId, channel, firstStored, lastStored, durableName, queueGroup, lastSent, reservedSequence, owner, channelId, SequenceRanges.EMPTY);
-}
+        Owner owner,
+        long sourceId,
+        SequenceRanges deleted) {
+    /** A consumer of a channel that has all its messages itself. */
+    public ConsumerState(
+            long id,
+            long channelId,
+            String channel,
+            long firstStored,
+            long lastStored,
+            String durableName,
+            String queueGroup,
+            long lastSent,
+            long reservedSequence,
+            Owner owner) {
+        this(
+                id,
+                channelId,
+                channel,
+                firstStored,
+                lastStored,
+                durableName,
+                queueGroup,
+                lastSent,
+                reservedSequence,
+                owner,
+                channelId,
+                SequenceRanges.EMPTY);
+    }
 
-/** A consumer that no client owns. */
+    /** A consumer that no client owns. */
     public ConsumerState(
             long id,
             long channelId,
@@ -57,15 +81,18 @@ this(id, channelId, channel, firstStored, lastStored, durableName, queueGroup, l
     }
 
     /**
- * A durable belongs to the user who has had it last. Queue groups are shared among users.
- *
- * @param restrictedUser empty if the user may use all durables
- */
-public boolean mayBeUsedBy(String restrictedUser) {
-return restrictedUser.isEmpty() || isQueueGroup() || owner.user().isEmpty() || owner.user().equals(restrictedUser);
-}
+     * A durable belongs to the user who has had it last. Queue groups are shared among users.
+     *
+     * @param restrictedUser empty if the user may use all durables
+     */
+    public boolean mayBeUsedBy(String restrictedUser) {
+        return restrictedUser.isEmpty()
+                || isQueueGroup()
+                || owner.user().isEmpty()
+                || owner.user().equals(restrictedUser);
+    }
 
-public boolean isQueueGroup() {
+    public boolean isQueueGroup() {
         return !queueGroup.isEmpty();
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The replicated state of the member that stands for the JetStream clients of a consumer.
  *
-  * @param channel the subject of the messages that have none; empty unless the stream is a channel of NATS Streaming
+ * @param channel the subject of the messages that have none; empty unless the stream is a channel of NATS Streaming
  * @param streamVersion the {@link StreamChange#version} of the stream at this moment
  * @param deliverableUntil no earlier leader has delivered a later message
  * @param record without the pending messages
@@ -16,7 +16,8 @@ import java.util.List;
 public record JetStreamMemberState(
         long id,
         String account,
-        String stream, String channel,
+        String stream,
+        String channel,
         long streamVersion,
         long deliverableUntil,
         JetStreamMemberRecord record,
@@ -25,7 +26,8 @@ public record JetStreamMemberState(
     public static final long RESERVED_WITHOUT_ACKS = 1 << 16;
 
     public JetStreamMemberState withoutPending() {
-        return new JetStreamMemberState(id, account, stream, channel, streamVersion, deliverableUntil, record, List.of());
+        return new JetStreamMemberState(
+                id, account, stream, channel, streamVersion, deliverableUntil, record, List.of());
     }
 
     public ConsumerConfig config() {

@@ -1,4 +1,5 @@
 package io.stanchion.raftsm.delivery.state;
+
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
@@ -12,6 +13,8 @@ public record MessageRange(ByteString subject, long first, long last) implements
 
     @Override
     public SequenceRanges ranges(SubjectFilter filter, long from, long to) {
-        return count(filter, from, to) == 0 ? SequenceRanges.EMPTY : SequenceRanges.of(Math.max(from, first), Math.min(to, last));
+        return count(filter, from, to) == 0
+                ? SequenceRanges.EMPTY
+                : SequenceRanges.of(Math.max(from, first), Math.min(to, last));
     }
 }

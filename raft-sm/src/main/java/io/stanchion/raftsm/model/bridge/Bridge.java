@@ -1,34 +1,36 @@
 package io.stanchion.raftsm.model.bridge;
-import com.google.protobuf.ByteString;
-import io.stanchion.proto.SubjectFilter;
-import io.stanchion.proto.Refusals;
-import io.stanchion.proto.command.Refusal;
-import io.stanchion.raftsm.model.limits.ChannelPattern;
-import io.stanchion.proto.stream.UnstoredRecords;
-import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.raftsm.model.Channel;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
-import io.stanchion.raftsm.model.EffectCollector;
-import java.util.Objects;
-import io.stanchion.proto.QualifiedName;
-import io.stanchion.raftsm.effect.Effect;
-import java.util.TreeMap;
-import io.stanchion.proto.jetstream.ApiError;
-import org.jspecify.annotations.Nullable;
-import java.util.SortedMap;
-import io.stanchion.raftsm.model.limits.ChannelLimits;
-import java.util.List;
-import java.util.Set;
-import io.stanchion.raftsm.model.stream.ChannelConfigs;
-import java.util.LinkedHashSet;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
-import io.stanchion.proto.StreamRecords;
-import io.stanchion.proto.bridge.Exposure;
-import io.stanchion.proto.JetStreamError;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.Refusals;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.bridge.Exposure;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.UnstoredRecords;
+import io.stanchion.raftsm.effect.Effect;
+import io.stanchion.raftsm.model.Channel;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
+import io.stanchion.raftsm.model.limits.ChannelLimits;
+import io.stanchion.raftsm.model.limits.ChannelPattern;
+import io.stanchion.raftsm.model.stream.ChannelConfigs;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which channels are streams, and which are views of streams. An exposed channel becomes a view if a stream has its subject when the
@@ -66,7 +68,11 @@ public record Bridge(MachineState state) {
         }
         QualifiedName channel = QualifiedName.of(name);
         if (!exposure().includes(channel)) {
-            return known == null ? null : refusal(Objects.requireNonNull(known.source().stream()), "jetstream.expose does not include it any more");
+            return known == null
+                    ? null
+                    : refusal(
+                            Objects.requireNonNull(known.source().stream()),
+                            "jetstream.expose does not include it any more");
         }
         Stream viewed = known == null ? streamTaking(channel) : null;
         return viewed == null || canHaveViews(viewed.config())
@@ -86,8 +92,11 @@ public record Bridge(MachineState state) {
     public @Nullable Refusal refusalToStore(String name) {
         Channel known = state.channel(name);
         QualifiedName channel = QualifiedName.of(name);
-        Stream viewed = known != null ? known.source().stream() : exposure().includes(channel) ? streamTaking(channel) : null;
-        return viewed != null && viewed.channel().isOfJetStream() ? refusal(viewed, "only clients can publish to it") : null;
+        Stream viewed =
+                known != null ? known.source().stream() : exposure().includes(channel) ? streamTaking(channel) : null;
+        return viewed != null && viewed.channel().isOfJetStream()
+                ? refusal(viewed, "only clients can publish to it")
+                : null;
     }
 
     public void onCreated(Channel channel, EffectCollector out) {
@@ -102,7 +111,7 @@ public record Bridge(MachineState state) {
         }
     }
 
-    /** Follows new settings. A stream stays while JetStream is off, and while it has consumers: their positions would be lost. */
+    /** Follows the settings of a leader. A stream stays while JetStream is off, and while it has consumers: their positions would be lost. */
     public void configure(EffectCollector out) {
         if (!state.settings().jetStream().settings().getEnabled()) {
             return;
@@ -123,7 +132,8 @@ public record Bridge(MachineState state) {
     private void expose(Channel channel, EffectCollector out) {
         QualifiedName name = QualifiedName.of(channel.name());
         String account = exposure().accountOf(name);
-        StreamConfig config = ChannelConfigs.initial(name.name(), state.settings().jetStream().settings());
+        StreamConfig config =
+                ChannelConfigs.initial(name.name(), state.settings().jetStream().settings());
         if (state.streams().get(account, config.getName()) == null) {
             state.streams().expose(account, channel, config, out);
             channel.consumers().forEach(consumer -> SharedDurables.share(state, consumer, out));
@@ -146,11 +156,15 @@ public record Bridge(MachineState state) {
     /** The name in the log of the exposed channel that a new stream with this configuration would be; null if it is an ordinary stream. */
     public @Nullable String channelFor(String account, StreamConfig wanted) {
         String channel = wanted.getSubjectsCount() == 1 ? wanted.getSubjects(0) : "";
-        if (!ChannelPattern.isValid(channel) || ChannelPattern.of(channel).isWildcard() || !exposure().includes(account, channel)) {
+        if (!ChannelPattern.isValid(channel)
+                || ChannelPattern.of(channel).isWildcard()
+                || !exposure().includes(account, channel)) {
             return null;
         }
-        StreamConfig initial = ChannelConfigs.initial(channel, state.settings().jetStream().settings());
-        return initial.getName().equals(wanted.getName()) && ChannelConfigs.check(initial, wanted, ChannelLimits.NONE) == null
+        StreamConfig initial =
+                ChannelConfigs.initial(channel, state.settings().jetStream().settings());
+        return initial.getName().equals(wanted.getName())
+                        && ChannelConfigs.check(initial, wanted, ChannelLimits.NONE) == null
                 ? exposure().qualify(account, channel).toString()
                 : null;
     }
@@ -162,9 +176,11 @@ public record Bridge(MachineState state) {
      */
     public @Nullable ApiError check(String account, @Nullable Stream stream, StreamConfig wanted) {
         if (stream instanceof ChannelStream) {
-            return ChannelConfigs.check(stream.config(), wanted, state.limitsOf(stream.channel().name()));
+            return ChannelConfigs.check(
+                    stream.config(), wanted, state.limitsOf(stream.channel().name()));
         }
-        for (Channel view : stream == null ? List.<Channel>of() : stream.channel().views()) {
+        for (Channel view :
+                stream == null ? List.<Channel>of() : stream.channel().views()) {
             String subject = QualifiedName.of(view.name()).name();
             if (!canHaveViews(wanted) || !takes(wanted, subject)) {
                 return JetStreamError.STREAM_HAS_VIEW.with(subject);
@@ -174,14 +190,18 @@ public record Bridge(MachineState state) {
         if (stream != null) {
             stream.config().getSubjectsList().forEach(added::remove);
         }
-        return !added.isEmpty() && overlapsChannel(account, SubjectFilter.of(List.copyOf(added))) ? JetStreamError.CHANNEL_OVERLAPS.toProto() : null;
+        return !added.isEmpty() && overlapsChannel(account, SubjectFilter.of(List.copyOf(added)))
+                ? JetStreamError.CHANNEL_OVERLAPS.toProto()
+                : null;
     }
 
     private boolean overlapsChannel(String account, SubjectFilter subjects) {
         return state.channels().stream()
                 .limit(COMPARISONS_MAX / subjects.patterns().size())
                 .anyMatch(channel -> !channel.isView()
-                        && exposure().accountOf(QualifiedName.of(channel.name())).equals(account)
+                        && exposure()
+                                .accountOf(QualifiedName.of(channel.name()))
+                                .equals(account)
                         && subjects.matches(channel.subject()));
     }
 
@@ -193,14 +213,21 @@ public record Bridge(MachineState state) {
         }
         ChannelLimits limits = stream.channel().limits();
         return present.equals(ChannelConfigs.withLimits(
-                ChannelConfigs.stored(wanted, present.getChannel()), limits.with(ChannelConfigs.changedLimits(wanted, limits))));
+                ChannelConfigs.stored(wanted, present.getChannel()),
+                limits.with(ChannelConfigs.changedLimits(wanted, limits))));
     }
 
     /** Gives the stream of a channel a configuration that has passed {@link #check}. */
     public void update(ChannelStream stream, StreamConfig wanted, EffectCollector out) {
         Channel channel = stream.channel();
-        state.streams().update(stream, ChannelConfigs.stored(wanted, stream.config().getChannel()), out);
-        state.limit(channel, channel.ownLimits().toBuilder().mergeFrom(ChannelConfigs.changedLimits(wanted, channel.limits())).build(), out);
+        state.streams()
+                .update(stream, ChannelConfigs.stored(wanted, stream.config().getChannel()), out);
+        state.limit(
+                channel,
+                channel.ownLimits().toBuilder()
+                        .mergeFrom(ChannelConfigs.changedLimits(wanted, channel.limits()))
+                        .build(),
+                out);
         if (channel.hasOwnAgeLimit()) {
             out.add(new Effect.MessagesExpire());
         }
@@ -209,15 +236,24 @@ public record Bridge(MachineState state) {
 
     /** Whether a client of NATS Streaming is subscribed to a stream, or to a view of it. */
     public static boolean hasSubscribers(Stream stream) {
-        return !stream.channel().hasNoOnlineSubscription() || !stream.channel().views().stream().allMatch(Channel::hasNoOnlineSubscription);
+        return !stream.channel().hasNoOnlineSubscription()
+                || !stream.channel().views().stream().allMatch(Channel::hasNoOnlineSubscription);
     }
 
     /** Stores a run of NATS Streaming in the stream of a view. Returns the records that the stream has refused, by their index in the run. */
     public SortedMap<Integer, Refusal> append(Channel view, int count, ByteString records, EffectCollector out) {
         Stream stream = Objects.requireNonNull(view.source().stream());
-        List<UnstoredRecords> unstored = stream.config().getSealed()
-                ? List.of(UnstoredRecords.newBuilder().setCount(count).setError(JetStreamError.STREAM_SEALED.toProto()).build())
-                : stream.publish(StreamRecords.withSubject(records, view.subject()), List.of(), state.settings().jetStream(), out).getExceptionsList();
+        ByteString run = StreamRecords.withSubject(records, view.subject());
+        JetStreamError error = stream.config().getSealed()
+                ? JetStreamError.STREAM_SEALED
+                : isWellFormed(run) ? null : JetStreamError.BAD_REQUEST;
+        List<UnstoredRecords> unstored = error != null
+                ? List.of(UnstoredRecords.newBuilder()
+                        .setCount(count)
+                        .setError(error.toProto())
+                        .build())
+                : stream.publish(run, List.of(), state.settings().jetStream(), out)
+                        .getExceptionsList();
         view.touch(out.activeNanos());
         SortedMap<Integer, Refusal> refused = new TreeMap<>();
         for (UnstoredRecords part : unstored) {
@@ -227,5 +263,12 @@ public record Bridge(MachineState state) {
             }
         }
         return refused;
+    }
+
+    /** The log does not look into the records of NATS Streaming, but a stream does. */
+    private static boolean isWellFormed(ByteString run) {
+        return LargeRecord.tryParseRun(run) != null
+                ? new StreamRecords(run).next() && Records.count(run) == 1
+                : StreamRecords.count(run) > 0;
     }
 }

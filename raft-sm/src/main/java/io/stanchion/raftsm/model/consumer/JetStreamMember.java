@@ -71,16 +71,16 @@ public final class JetStreamMember extends StoredRow {
     }
 
     /** Whether the consumer is a durable of NATS Streaming. */
-public boolean isShared() {
-return id != consumer.id();
-}
+    public boolean isShared() {
+        return id != consumer.id();
+    }
 
-/** Each durable of an exposed channel has this member, also if no client of JetStream has ever asked for it. */
-public boolean isUsed() {
-return !isShared() || record.getUsed();
-}
+    /** Each durable of an exposed channel has this member, also if no client of JetStream has ever asked for it. */
+    public boolean isUsed() {
+        return !isShared() || record.getUsed();
+    }
 
-public long id() {
+    public long id() {
         return id;
     }
 
@@ -131,7 +131,9 @@ public long id() {
                 .setConfig(wanted.getConfig())
                 .setRequester(wanted.getRequester())
                 .setSource(wanted.getSource())
-                .setUsed(record.getUsed() || wanted.getUsed()).setConfigured(wanted.getConfigured()).setFilteredSince(isFilterChanged ? stream.channel().last() : record.getFilteredSince())
+                .setUsed(record.getUsed() || wanted.getUsed())
+                .setConfigured(wanted.getConfigured())
+                .setFilteredSince(isFilterChanged ? stream.channel().last() : record.getFilteredSince())
                 .build();
         charge.transfer(ownerOf(stream, record));
         charge.set(costOf(record));
@@ -145,7 +147,8 @@ public long id() {
     /** Applies the part of a report that only JetStream has, after the consumer has applied the rest. */
     public void update(JetStreamProgress report, EffectCollector out) {
         record = record.toBuilder()
-                .setProgress(report.toBuilder().clearAcknowledged()).setUsed(record.getUsed() || (isShared() && report.getReservedConsumerSeq() > 0))
+                .setProgress(report.toBuilder().clearAcknowledged())
+                .setUsed(record.getUsed() || (isShared() && report.getReservedConsumerSeq() > 0))
                 .build();
         exhausted = SequenceRanges.fromPairs(report.getExhaustedList());
         changed();
@@ -157,7 +160,8 @@ public long id() {
         JetStreamMemberState state = new JetStreamMemberState(
                 id,
                 stream.account(),
-                stream.config().getName(), stream.config().getChannel(),
+                stream.config().getName(),
+                stream.config().getChannel(),
                 stream.content().version(),
                 consumer.deliverableUntil(),
                 record,
@@ -201,8 +205,9 @@ public long id() {
 
     @Override
     protected ByteString value() {
-        JetStreamMemberRecord.Builder stored =
-                record.toBuilder().setLastSent(isShared() ? 0 : consumer.lastSent()).addAllPending(pendingRows.inline());
+        JetStreamMemberRecord.Builder stored = record.toBuilder()
+                .setLastSent(isShared() ? 0 : consumer.lastSent())
+                .addAllPending(pendingRows.inline());
         return SubscriptionRow.newBuilder().setJetStream(stored).build().toByteString();
     }
 }

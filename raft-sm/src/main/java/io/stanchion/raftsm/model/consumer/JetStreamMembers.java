@@ -1,6 +1,4 @@
 package io.stanchion.raftsm.model.consumer;
-import java.util.Objects;
-import io.stanchion.raftsm.model.stream.ChannelStream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
@@ -21,10 +19,12 @@ import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.model.stream.StreamConsumers;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -102,29 +102,34 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     /** Adds a member to a durable of NATS Streaming. */
-void join(Consumer durable, JetStreamMemberRecord wanted, EffectCollector out) {
-JetStreamMember created = restore(state.subscriptions().nextId(), wanted.toBuilder().setConsumer(durable.id()).build(), List.of());
-created.changed();
-if (out.isDelivering()) {
-out.add(created.toEffect(true));
-}
-}
+    void join(Consumer durable, JetStreamMemberRecord wanted, EffectCollector out) {
+        JetStreamMember created = restore(
+                state.subscriptions().nextId(),
+                wanted.toBuilder().setConsumer(durable.id()).build(),
+                List.of());
+        created.changed();
+        if (out.isDelivering()) {
+            out.add(created.toEffect(true));
+        }
+    }
 
-/** Removes the JetStream member of a durable of NATS Streaming, if it has one. */
-public static void leave(Consumer durable, EffectCollector out) {
-JetStreamMember member = durable.jetStreamMember();
-if (member != null) {
-of(member.stream()).delete(member, out);
-}
-}
+    /** Removes the JetStream member of a durable of NATS Streaming, if it has one. */
+    public static void leave(Consumer durable, EffectCollector out) {
+        JetStreamMember member = durable.jetStreamMember();
+        if (member != null) {
+            of(member.stream()).delete(member, out);
+        }
+    }
 
-/** Whether clients of JetStream have a position in this channel. */
-public static boolean areUsing(Channel channel) {
-Stream stream = channel.stream();
-return stream != null && stream.consumers() instanceof JetStreamMembers members && members.all().stream().anyMatch(JetStreamMember::isUsed);
-}
+    /** Whether clients of JetStream have a position in this channel. */
+    public static boolean areUsing(Channel channel) {
+        Stream stream = channel.stream();
+        return stream != null
+                && stream.consumers() instanceof JetStreamMembers members
+                && members.all().stream().anyMatch(JetStreamMember::isUsed);
+    }
 
-/** The first sequence to look at. The leader finds the last messages of subjects, because that may read all subjects. */
+    /** The first sequence to look at. The leader finds the last messages of subjects, because that may read all subjects. */
     long startOf(ConsumerConfig config) {
         Channel channel = stream.channel();
         long start = switch (config.getDeliverPolicy()) {
@@ -142,8 +147,10 @@ return stream != null && stream.consumers() instanceof JetStreamMembers members 
     /** Adds a consumer from the row of its JetStream member. */
     public JetStreamMember restore(long id, JetStreamMemberRecord stored, List<PendingBlockRecord> blocks) {
         Consumer consumer = stored.getConsumer() != id
- ? Objects.requireNonNull(state.consumer(stored.getConsumer()))
- : state.subscriptions().newConsumerWithoutSubscriptions(id, stream.channel(), JetStreamMember.ownerOf(stream, stored), stored.getLastSent());
+                ? Objects.requireNonNull(state.consumer(stored.getConsumer()))
+                : state.subscriptions()
+                        .newConsumerWithoutSubscriptions(
+                                id, stream.channel(), JetStreamMember.ownerOf(stream, stored), stored.getLastSent());
         JetStreamMember member = new JetStreamMember(state.changeLog(), id, consumer, stream, stored);
         member.pendingRows().restore(stored.getPendingList(), blocks);
         consumer.setJetStreamMember(member);
@@ -164,21 +171,21 @@ return stream != null && stream.consumers() instanceof JetStreamMembers members 
     public void delete(JetStreamMember member, EffectCollector out) {
         remove(member, out);
         releaseAll(out);
-if (stream instanceof ChannelStream && member.isUsed()) {
-stream.channel().touch(out.activeNanos());
-state.inactivityTimers().arm(stream.channel(), out);
-}
+        if (stream instanceof ChannelStream && member.isUsed()) {
+            stream.channel().touch(out.activeNanos());
+            state.inactivityTimers().arm(stream.channel(), out);
+        }
     }
 
     private void remove(JetStreamMember member, EffectCollector out) {
         byName.remove(member.name());
         if (member.isShared()) {
-member.consumer().removeJetStreamMember();
-member.delete();
-} else {
-member.delete();
-        state.subscriptions().remove(member.consumer());
-}
+            member.consumer().removeJetStreamMember();
+            member.delete();
+        } else {
+            member.delete();
+            state.subscriptions().remove(member.consumer());
+        }
         if (out.isDelivering()) {
             out.add(new Effect.JetStreamMemberLeft(member.id()));
         }

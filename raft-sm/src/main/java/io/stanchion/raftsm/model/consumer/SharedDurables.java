@@ -1,28 +1,28 @@
 package io.stanchion.raftsm.model.consumer;
-import io.stanchion.proto.JetStreamError;
-import java.util.concurrent.TimeUnit;
-import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.model.Consumer;
-import io.stanchion.proto.jetstream.JetStreamMemberRecord;
-import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.proto.jetstream.ConsumerConfig;
-import io.stanchion.raftsm.model.EffectCollector;
-import java.util.Objects;
-import io.stanchion.proto.QualifiedName;
-import io.stanchion.raftsm.model.ConsumerName;
-import io.stanchion.raftsm.model.Subscription;
-import io.stanchion.proto.jetstream.ApiError;
-import io.stanchion.proto.record.SubscriptionRecord;
-import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.jetstream.Requester;
-import io.stanchion.proto.bridge.BridgeNames;
-import io.stanchion.proto.jetstream.JetStreamProgress;
-import io.stanchion.raftsm.model.ChannelImport;
-import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.bridge.BridgeNames;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.JetStreamMemberRecord;
+import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.proto.jetstream.Requester;
+import io.stanchion.proto.record.SubscriptionRecord;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.model.ChannelImport;
+import io.stanchion.raftsm.model.Consumer;
+import io.stanchion.raftsm.model.ConsumerName;
+import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.Subscription;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shows the durables of an exposed channel as consumers of JetStream. Each gets a {@link JetStreamMember} beside its subscriptions, so both
@@ -45,14 +45,17 @@ public final class SharedDurables {
             return;
         }
         ConsumerName own = consumer.name();
-        String name = new BridgeNames.Durable(QualifiedName.of(own.clientId()).name(), own.durableName(), own.queueGroup()).consumerName();
+        String name = new BridgeNames.Durable(
+                        QualifiedName.of(own.clientId()).name(), own.durableName(), own.queueGroup())
+                .consumerName();
         JetStreamMember known = consumer.jetStreamMember();
         if (name == null || (known != null && known.record().getConfigured())) {
             return;
         }
         JetStreamMemberRecord wanted = JetStreamMemberRecord.newBuilder()
                 .setName(name)
-                .setConfig(configOf(name, consumer.members().get(consumer.members().size() - 1)))
+                .setConfig(
+                        configOf(name, consumer.members().get(consumer.members().size() - 1)))
                 .setCreatedNanos(out.timeNanos())
                 .setRequester(Requester.newBuilder().setUser(consumer.owner().user()))
                 .setSource(consumer.owner().source())
@@ -69,7 +72,8 @@ public final class SharedDurables {
                 .setDurableName(name)
                 .setName(name)
                 .setAckPolicy(ConsumerConfig.AckPolicy.ACK_EXPLICIT)
-                .setAckWaitNanos(newest.ackWaitNanos() > 0 ? newest.ackWaitNanos() : TimeUnit.SECONDS.toNanos(ACK_WAIT_SECONDS))
+                .setAckWaitNanos(
+                        newest.ackWaitNanos() > 0 ? newest.ackWaitNanos() : TimeUnit.SECONDS.toNanos(ACK_WAIT_SECONDS))
                 .setMaxAckPending(newest.maxInFlight() > 0 ? newest.maxInFlight() : MAX_IN_FLIGHT)
                 .setMaxDeliver(-1)
                 .setMaxWaiting(MAX_WAITING)
@@ -81,7 +85,12 @@ public final class SharedDurables {
         JetStreamProgress progress = former.record().getProgress();
         long used = Math.max(progress.getConsumerSeq(), progress.getReservedConsumerSeq());
         JetStreamMembers.of(former.stream())
-                .join(moved, former.record().toBuilder().setProgress(JetStreamProgress.newBuilder().setConsumerSeq(used)).build(), out);
+                .join(
+                        moved,
+                        former.record().toBuilder()
+                                .setProgress(JetStreamProgress.newBuilder().setConsumerSeq(used))
+                                .build(),
+                        out);
     }
 
     /** The durable that a consumer of this name is, or would be; null if it is an ordinary consumer. */
@@ -90,7 +99,8 @@ public final class SharedDurables {
         if (durable == null) {
             return null;
         }
-        String clientId = new QualifiedName(QualifiedName.of(stream.channel().name()).account(), durable.clientId()).toString();
+        String clientId =
+                new QualifiedName(QualifiedName.of(stream.channel().name()).account(), durable.clientId()).toString();
         return ConsumerName.of(clientId, durable.durableName(), durable.queueGroup());
     }
 
@@ -113,14 +123,16 @@ public final class SharedDurables {
         } else if (config.getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_LAST
                 || config.getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_LAST_PER_SUBJECT) {
             field = "a deliver policy that selects the last message";
-        } else if (!SubjectFilter.of(JetStreamMemberState.filtersOf(config)).matches(stream.channel().subject())) {
+        } else if (!SubjectFilter.of(JetStreamMemberState.filtersOf(config))
+                .matches(stream.channel().subject())) {
             field = "a filter that does not match its channel";
         }
         return field.isEmpty() ? null : JetStreamError.DURABLE_FIELD_NOT_SUPPORTED.with(field);
     }
 
     /** Creates a durable without a client of NATS Streaming, which may resume it later. */
-    public static void create(MachineState state, Stream stream, ConsumerName name, JetStreamMemberRecord wanted, EffectCollector out) {
+    public static void create(
+            MachineState state, Stream stream, ConsumerName name, JetStreamMemberRecord wanted, EffectCollector out) {
         JetStreamMembers members = JetStreamMembers.of(state, stream);
         SubscriptionRecord offline = SubscriptionRecord.newBuilder()
                 .setClientId(name.clientId())
@@ -129,7 +141,8 @@ public final class SharedDurables {
                 .setUser(wanted.getRequester().getUser())
                 .setSource(wanted.getSource())
                 .build();
-        new ChannelImport(state, stream.channel(), out).putDurable(name, offline, members.startOf(wanted.getConfig()) - 1, SequenceRanges.EMPTY);
+        new ChannelImport(state, stream.channel(), out)
+                .putDurable(name, offline, members.startOf(wanted.getConfig()) - 1, SequenceRanges.EMPTY);
         members.update(Objects.requireNonNull(members.get(wanted.getName())), wanted, out);
     }
 }

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model.limits;
-import io.stanchion.proto.bridge.Exposure;
 
 import io.stanchion.proto.AccountLimits;
+import io.stanchion.proto.bridge.Exposure;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import java.util.Map;
@@ -13,12 +13,12 @@ public final class JetStreamLimits {
     public static final JetStreamLimits OFF = new JetStreamLimits(JetStreamSettings.getDefaultInstance());
 
     private final JetStreamSettings settings;
-private final Exposure exposure;
+    private final Exposure exposure;
     private final Map<String, JetStreamAccountLimits> byAccount = new TreeMap<>();
 
     public JetStreamLimits(JetStreamSettings settings) {
         this.settings = settings;
-exposure = new Exposure(settings);
+        exposure = new Exposure(settings);
         settings.getAccountsList().forEach(limits -> byAccount.put(limits.getAccount(), limits));
     }
 
@@ -27,10 +27,10 @@ exposure = new Exposure(settings);
     }
 
     public Exposure exposure() {
-return exposure;
-}
+        return exposure;
+    }
 
-/** The limits of an account; {@link AccountLimits#UNLIMITED} if it has none of its own. */
+    /** The limits of an account; {@link AccountLimits#UNLIMITED} if it has none of its own. */
     public JetStreamAccountLimits of(String account) {
         return byAccount.getOrDefault(account, AccountLimits.UNLIMITED);
     }

@@ -1,14 +1,14 @@
 package io.stanchion.raftsm.model.row;
-import java.util.function.BiConsumer;
-import java.util.Map;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import java.util.TreeMap;
 
 import io.stanchion.raftsm.budget.MemoryBudget;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.index.Index;
 import io.stanchion.raftsm.model.index.IndexStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +27,7 @@ public final class ChangeLog {
 
     private final Index index;
     private final TreeMap<Long, SequenceRanges> deleted = new TreeMap<>();
-private Consumer<StoredRow> observer = row -> {};
+    private Consumer<StoredRow> observer = row -> {};
 
     public ChangeLog(IndexStore store) {
         index = new Index(store, fingerprint);
@@ -61,18 +61,18 @@ private Consumer<StoredRow> observer = row -> {};
     }
 
     void listDeleted(long channelId, SequenceRanges all) {
-deleted.put(channelId, all);
-}
+        deleted.put(channelId, all);
+    }
 
-/** Passes on the ID and {@link ChannelMessages#deleted} of each channel that has deleted a message since the last call. */
-public void drainDeleted(BiConsumer<Long, SequenceRanges> store) {
-while (!deleted.isEmpty()) {
-Map.Entry<Long, SequenceRanges> next = deleted.pollFirstEntry();
-store.accept(next.getKey(), next.getValue());
-}
-}
+    /** Passes on the ID and {@link ChannelMessages#deleted} of each channel that has deleted a message since the last call. */
+    public void drainDeleted(BiConsumer<Long, SequenceRanges> store) {
+        while (!deleted.isEmpty()) {
+            Map.Entry<Long, SequenceRanges> next = deleted.pollFirstEntry();
+            store.accept(next.getKey(), next.getValue());
+        }
+    }
 
-void list(StoredRow row) {
+    void list(StoredRow row) {
         listed.add(row);
     }
 

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.model.row;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.ChannelRecord;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.List;
 
@@ -32,8 +32,8 @@ public final class ChannelMessages {
     private long firstTimestampNanos = UNKNOWN;
 
     private long firstDrained = 1;
-private SequenceRanges deleted = SequenceRanges.EMPTY;
-private long deletedCount;
+    private SequenceRanges deleted = SequenceRanges.EMPTY;
+    private long deletedCount;
 
     public ChannelMessages(StoredRow row, long channelId, ChannelRuns runs, StoreTotals totals) {
         this.row = row;
@@ -50,15 +50,16 @@ private long deletedCount;
         chain = stored.getChain();
         firstDrained = first;
         deleted = SequenceRanges.fromPairs(stored.getDeletedList());
-deletedCount = deleted.size();
-totals.add(count(), bytes);
+        deletedCount = deleted.size();
+        totals.add(count(), bytes);
     }
 
     public ChannelRecord.Builder toRecord() {
         return ChannelRecord.newBuilder()
                 .setFirstSequence(first)
                 .setLastSequence(last)
-                .setBytes(bytes).addAllDeleted(deleted.toPairs())
+                .setBytes(bytes)
+                .addAllDeleted(deleted.toPairs())
                 .setLastTimestampNanos(lastTimestampNanos)
                 .setChain(chain);
     }
@@ -72,34 +73,34 @@ totals.add(count(), bytes);
     }
 
     /** The number of stored messages. */
-public long count() {
-return last - first + 1 - deletedCount;
-}
+    public long count() {
+        return last - first + 1 - deletedCount;
+    }
 
-/** The messages from {@link #first} on that JetStream has deleted one by one. Their bytes count until they are trimmed. */
-public SequenceRanges deleted() {
-return deleted;
-}
+    /** The messages from {@link #first} on that JetStream has deleted one by one. Their bytes count until they are trimmed. */
+    public SequenceRanges deleted() {
+        return deleted;
+    }
 
-/** The first of the newest {@code count} messages; before {@link #first} if there are fewer. */
-public long firstOfNewest(long count) {
-long sequence = last - count + 1;
-for (int i = deleted.ranges() - 1; i >= 0 && deleted.last(i) >= sequence; i--) {
-sequence -= deleted.last(i) - deleted.first(i) + 1;
-}
-return sequence;
-}
+    /** The first of the newest {@code count} messages; before {@link #first} if there are fewer. */
+    public long firstOfNewest(long count) {
+        long sequence = last - count + 1;
+        for (int i = deleted.ranges() - 1; i >= 0 && deleted.last(i) >= sequence; i--) {
+            sequence -= deleted.last(i) - deleted.first(i) + 1;
+        }
+        return sequence;
+    }
 
-/** Deletes a stored message after the first one. */
-public void delete(long sequence) {
-deleted = deleted.with(sequence);
-deletedCount++;
-totals.add(-1, 0);
-runs.onDeleted(deleted);
-row.changed();
-}
+    /** Deletes a stored message after the first one. */
+    public void delete(long sequence) {
+        deleted = deleted.with(sequence);
+        deletedCount++;
+        totals.add(-1, 0);
+        runs.onDeleted(deleted);
+        row.changed();
+    }
 
-public long bytes() {
+    public long bytes() {
         return bytes;
     }
 
@@ -166,17 +167,17 @@ public long bytes() {
     public int dropBelow(long keepFrom, int runsMax) {
         int left = runsMax;
         long end = deleted.nextAbsent(keepFrom);
-while (first < end && first <= last && left > 0) {
+        while (first < end && first <= last && left > 0) {
             left--;
             Run run = runs.runContaining(first);
             long next = Math.min(end, run.last() + 1);
-long countBefore = count();
+            long countBefore = count();
             long dropped = run.bytesBefore(next) - run.bytesBefore(first);
             bytes -= dropped;
             first = next;
-deleted = deleted.from(first);
-deletedCount = deleted.size();
-totals.add(count() - countBefore, -dropped);
+            deleted = deleted.from(first);
+            deletedCount = deleted.size();
+            totals.add(count() - countBefore, -dropped);
             firstTimestampNanos = next <= run.last() ? run.timestampNanos() : UNKNOWN;
             runs.onTrimmed(first);
             row.changed();

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model.row;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.ArrayList;
@@ -62,11 +62,11 @@ public final class ChannelRuns {
     }
 
     /** The channel has deleted another single message. */
-void onDeleted(SequenceRanges all) {
-changeLog.listDeleted(channelId, all);
-}
+    void onDeleted(SequenceRanges all) {
+        changeLog.listDeleted(channelId, all);
+    }
 
-void drainTo(List<PutRun> runs) {
+    void drainTo(List<PutRun> runs) {
         runs.addAll(waiting);
         waiting.clear();
     }

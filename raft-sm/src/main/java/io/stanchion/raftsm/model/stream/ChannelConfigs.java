@@ -1,21 +1,22 @@
 package io.stanchion.raftsm.model.stream;
-import java.util.concurrent.TimeUnit;
-import io.stanchion.proto.command.OwnLimitsProto;
-import io.stanchion.proto.command.JetStreamSettings;
-import io.stanchion.proto.jetstream.StreamConfig;
-import java.util.ArrayList;
-import io.stanchion.proto.jetstream.ApiError;
-import org.jspecify.annotations.Nullable;
-import java.util.Comparator;
-import io.stanchion.raftsm.model.limits.ChannelLimits;
-import java.util.List;
-import java.util.function.Function;
-import io.stanchion.proto.bridge.BridgeNames;
-import java.util.Map;
-import io.stanchion.proto.jetstream.MetadataEntry;
-import java.util.function.LongConsumer;
-import io.stanchion.proto.jetstream.ConsumerLimits;
+
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.bridge.BridgeNames;
+import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.command.OwnLimitsProto;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.ConsumerLimits;
+import io.stanchion.proto.jetstream.MetadataEntry;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.raftsm.model.limits.ChannelLimits;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Translates between the configuration of a stream and the limits of the channel that it is. */
 public final class ChannelConfigs {
@@ -57,9 +58,18 @@ public final class ChannelConfigs {
     public static StreamConfig stored(StreamConfig wanted, String channel) {
         List<MetadataEntry> metadata = new ArrayList<>(wanted.getMetadataList());
         metadata.removeIf(entry -> entry.getKey().equals(BridgeNames.CHANNEL_KEY));
-        metadata.add(MetadataEntry.newBuilder().setKey(BridgeNames.CHANNEL_KEY).setValue(channel).build());
+        metadata.add(MetadataEntry.newBuilder()
+                .setKey(BridgeNames.CHANNEL_KEY)
+                .setValue(channel)
+                .build());
         metadata.sort(Comparator.comparing(MetadataEntry::getKey));
-        return withLimits(wanted.toBuilder().setChannel(channel).clearMetadata().addAllMetadata(metadata).build(), ChannelLimits.NONE);
+        return withLimits(
+                wanted.toBuilder()
+                        .setChannel(channel)
+                        .clearMetadata()
+                        .addAllMetadata(metadata)
+                        .build(),
+                ChannelLimits.NONE);
     }
 
     /** A configuration is valid only if its duplicate window is within its age limit. */

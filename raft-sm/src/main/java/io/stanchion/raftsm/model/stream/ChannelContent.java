@@ -1,12 +1,13 @@
 package io.stanchion.raftsm.model.stream;
-import io.stanchion.raftsm.model.index.IndexStore;
+
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.index.Index;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.stream.ContentRow;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.model.index.Index;
+import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.ChannelMessages;
 import java.util.function.ObjLongConsumer;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 /**
  * The messages of a channel of NATS Streaming at one moment. They have one subject and few holes, so they need no index. Any thread may use
@@ -58,7 +59,9 @@ final class ChannelContent extends StreamContent {
     @Override
     public long count(SubjectFilter filter, long from, Work work) {
         long start = Math.max(from, first);
-        return filter.matches(subject) ? Math.max(0, last - start + 1) - deleted.from(start).size() : 0;
+        return filter.matches(subject)
+                ? Math.max(0, last - start + 1) - deleted.from(start).size()
+                : 0;
     }
 
     @Override

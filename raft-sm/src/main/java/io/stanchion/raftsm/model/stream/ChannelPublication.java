@@ -1,11 +1,11 @@
 package io.stanchion.raftsm.model.stream;
+
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.model.EffectCollector;
-import java.util.List;
-import java.util.ArrayList;
-
 import io.stanchion.proto.stream.PublishConditions.Rollup;
+import io.stanchion.raftsm.model.EffectCollector;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Decides about a run of JetStream for a channel of NATS Streaming. The messages that pass become one run of that channel. */
 final class ChannelPublication extends Publication {
@@ -13,7 +13,8 @@ final class ChannelPublication extends Publication {
     private final List<ByteString> accepted = new ArrayList<>();
 
     /** @param editor only provides the {@link ChannelContent}, in which this class counts the accepted messages */
-    ChannelPublication(Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
+    ChannelPublication(
+            Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
         super(stream, editor, room, records, out);
         content = editor.content();
     }

@@ -1,26 +1,26 @@
 package io.stanchion.raftsm.model.stream;
+
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PurgeProgress;
+import io.stanchion.proto.stream.PurgeProto;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.proto.stream.StreamRow;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.MessageRange;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
-import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
+import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
-import io.stanchion.proto.stream.PurgeProto;
-import io.stanchion.proto.stream.StreamRow;
-import io.stanchion.raftsm.effect.Effect;
-import java.util.ArrayList;
-import io.stanchion.proto.stream.PublishConditions;
-import io.stanchion.proto.stream.StreamReply;
-import com.google.protobuf.UnsafeByteOperations;
-import java.util.List;
-import io.stanchion.proto.stream.PurgeProgress;
-import io.stanchion.raftsm.model.row.ChannelMessages;
-import io.stanchion.raftsm.delivery.state.MessageRange;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-
-import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
+import io.stanchion.raftsm.model.row.ChannelMessages;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A channel of NATS Streaming as a stream. The channel stores the messages and enforces its own limits, whichever protocol has published them.
@@ -69,16 +69,28 @@ public final class ChannelStream extends Stream {
     }
 
     @Override
-    public StreamReply publish(ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
+    public StreamReply publish(
+            ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
         enforce(out); // drops the expired message IDs
         StorageQuota.Room room = streams.quota().room(account(), config(), limits);
         ChannelPublication publication = new ChannelPublication(
-                this, new ContentEditor(this, streams.work(), Cause.LIMITS, out), new StorageQuota.Room(Long.MAX_VALUE, room.idBytes(), room.error()), records, out);
+                this,
+                new ContentEditor(this, streams.work(), Cause.LIMITS, out),
+                new StorageQuota.Room(Long.MAX_VALUE, room.idBytes(), room.error()),
+                records,
+                out);
         StreamReply reply = publication.apply(conditions);
         List<ByteString> accepted = publication.accepted();
         if (!accepted.isEmpty()) {
             isPublishing = true;
-            channel().append(accepted.size(), reply.getExceptionsCount() == 0 ? records : UnsafeByteOperations.unsafeWrap(ByteString.copyFrom(accepted).toByteArray()), out);
+            channel()
+                    .append(
+                            accepted.size(),
+                            reply.getExceptionsCount() == 0
+                                    ? records
+                                    : UnsafeByteOperations.unsafeWrap(
+                                            ByteString.copyFrom(accepted).toByteArray()),
+                            out);
             isPublishing = false;
             count();
         }
@@ -89,13 +101,15 @@ public final class ChannelStream extends Stream {
     public StreamReply purge(PurgeProto request, EffectCollector out) {
         ChannelMessages messages = channel().messages();
         long before = messages.count();
-        long last = Math.min(messages.last(), request.hasResume() ? request.getResume().getLast() : lastToPurge(request));
+        long last = Math.min(
+                messages.last(), request.hasResume() ? request.getResume().getLast() : lastToPurge(request));
         cause = Cause.PURGE;
         channel().purge(last, out);
         cause = Cause.LIMITS;
         StreamReply.Builder reply = StreamReply.newBuilder().setPurged(before - messages.count());
         if (messages.first() <= last) {
-            reply.setResume(PurgeProgress.newBuilder().setChannelId(channel().id()).setLast(last));
+            reply.setResume(
+                    PurgeProgress.newBuilder().setChannelId(channel().id()).setLast(last));
         }
         return reply.build();
     }
@@ -111,7 +125,9 @@ public final class ChannelStream extends Stream {
 
     /** Whether the deletion of this message would make one gap too many. */
     public boolean hasNoGapFor(long sequence) {
-        return sequence > channel().first() && content().contains(sequence) && reportedDeleted.with(sequence).ranges() > GAPS_MAX;
+        return sequence > channel().first()
+                && content().contains(sequence)
+                && reportedDeleted.with(sequence).ranges() > GAPS_MAX;
     }
 
     @Override
@@ -141,7 +157,10 @@ public final class ChannelStream extends Stream {
             ids().onStored(ByteString.EMPTY, last, 0, out.timeNanos());
         }
         if (first > reported.first || last > reported.last) {
-            report(between(Math.max(reported.last + 1, first), last), between(reported.first, Math.min(first - 1, reported.last)), out);
+            report(
+                    between(Math.max(reported.last + 1, first), last),
+                    between(reported.first, Math.min(first - 1, reported.last)),
+                    out);
         }
     }
 
@@ -160,6 +179,17 @@ public final class ChannelStream extends Stream {
         reported.version++;
         reportedDeleted = channel().messages().deleted();
         channel().changed();
-        consumers().onChanged(new StreamChange(channel().id(), reported.version, reported.first, reported.last, false, stored, removed, cause), out);
+        consumers()
+                .onChanged(
+                        new StreamChange(
+                                channel().id(),
+                                reported.version,
+                                reported.first,
+                                reported.last,
+                                false,
+                                stored,
+                                removed,
+                                cause),
+                        out);
     }
 }

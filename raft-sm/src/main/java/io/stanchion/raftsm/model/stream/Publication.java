@@ -221,11 +221,11 @@ sealed class Publication permits ChannelPublication {
     }
 
     /** The present message with its length. */
-final ByteString presentRecord() {
-return records.substring(start, record.end());
-}
+    final ByteString presentRecord() {
+        return records.substring(start, record.end());
+    }
 
-private void limitSubject(SubjectRow row, long messagesMax) {
+    private void limitSubject(SubjectRow row, long messagesMax) {
         while (row.messages > messagesMax && editor.work().isLeft()) {
             editor.tryRemoveOldest(row, row.last);
         }

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.model.stream;
-import io.stanchion.raftsm.delivery.state.RunMessages;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.delivery.state.MessageSet;
+import io.stanchion.raftsm.delivery.state.RunMessages;
 import io.stanchion.raftsm.model.index.IndexKey;
 import io.stanchion.raftsm.model.index.IndexRow;
 import io.stanchion.raftsm.model.index.IndexSpace;

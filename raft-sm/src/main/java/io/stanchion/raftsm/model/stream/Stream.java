@@ -108,24 +108,29 @@ public sealed class Stream permits ChannelStream {
     }
 
     public StreamInfo info() {
-StreamContent present = content();
+        StreamContent present = content();
         StreamState.Builder state = StreamState.newBuilder()
-                .setMessages(present.messages).setBytes(present.bytes)
-                .setFirstSeq(present.last == 0 ? 0 : present.first).setFirstTimeNanos(firstTimeNanos()).setLastSeq(present.last)
+                .setMessages(present.messages)
+                .setBytes(present.bytes)
+                .setFirstSeq(present.last == 0 ? 0 : present.first)
+                .setFirstTimeNanos(firstTimeNanos())
+                .setLastSeq(present.last)
                 .setLastTimeNanos(channel.lastTimestampNanos())
-                .setNumSubjects(present.subjects).setNumDeleted(present.holes())
+                .setNumSubjects(present.subjects)
+                .setNumDeleted(present.holes())
                 .setConsumerCount(consumers.count());
-        return StreamInfo.newBuilder().setConfig(config())
+        return StreamInfo.newBuilder()
+                .setConfig(config())
                 .setCreatedNanos(createdNanos)
                 .setState(state)
                 .build();
     }
 
     long firstTimeNanos() {
-return content.firstTimeNanos;
-}
+        return content.firstTimeNanos;
+    }
 
-// Commands
+    // Commands
 
     /** Puts a checked configuration in force, for the stored messages too. */
     void configure(StreamConfig wanted, EffectCollector out) {
@@ -332,9 +337,9 @@ return content.firstTimeNanos;
         channel.messages().keep(content.first, content.bytes);
         count();
         consumers.onChanged(change, out);
-for (Channel view : channel.views()) {
-out.onMemberChanged(view);
-}
+        for (Channel view : channel.views()) {
+            out.onMemberChanged(view);
+        }
     }
 
     final void count() {

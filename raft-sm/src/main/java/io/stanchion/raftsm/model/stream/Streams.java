@@ -80,11 +80,14 @@ public final class Streams {
     }
 
     /** The channels of the streams, except for those of NATS Streaming. */
-public List<Channel> ownChannels() {
-return byId.values().stream().map(Stream::channel).filter(Channel::isOfJetStream).toList();
-}
+    public List<Channel> ownChannels() {
+        return byId.values().stream()
+                .map(Stream::channel)
+                .filter(Channel::isOfJetStream)
+                .toList();
+    }
 
-/** The streams of an account, ordered by name. */
+    /** The streams of an account, ordered by name. */
     public Collection<Stream> of(String account) {
         return byName.subMap(new Name(account, ""), new Name(account + '\0', ""))
                 .values();
@@ -133,8 +136,10 @@ return byId.values().stream().map(Stream::channel).filter(Channel::isOfJetStream
     }
 
     /** Adds the stream of a channel from its row. */
-public Stream add(Channel channel, StreamRow row) {
-Stream stream = row.getConfig().getChannel().isEmpty() ? new Stream(this, channel, row) : new ChannelStream(this, channel, row);
+    public Stream add(Channel channel, StreamRow row) {
+        Stream stream = row.getConfig().getChannel().isEmpty()
+                ? new Stream(this, channel, row)
+                : new ChannelStream(this, channel, row);
         channel.attach(stream);
         byId.put(channel.id(), stream);
         byName.put(new Name(row.getAccount(), row.getConfig().getName()), stream);
@@ -153,7 +158,7 @@ Stream stream = row.getConfig().getChannel().isEmpty() ? new Stream(this, channe
             error = checkOverlap(account, stream, wanted);
         }
         if (error == null && !(stream instanceof ChannelStream)) {
-error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
+            error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
         }
         return error != null || stream == null ? error : stream.consumers().checkUpdate(wanted);
     }
@@ -222,20 +227,21 @@ error = quota.check(account, stream == null ? null : stream.config(), wanted, li
     }
 
     /** Makes a channel of NATS Streaming a stream. No other stream may have its name or its subject. */
-public Stream expose(String account, Channel channel, StreamConfig config, EffectCollector out) {
-StreamRow row = StreamRow.newBuilder()
-.setAccount(account)
-.setConfig(config)
-.setCreatedNanos(out.timeNanos())
-.setContent(StreamContent.emptyRow(newId(), channel.last(), 0).toBuilder().setFirst(channel.first()))
-.build();
-Stream stream = add(channel, row);
-channel.changed();
-announce(stream, config);
-return stream;
-}
+    public Stream expose(String account, Channel channel, StreamConfig config, EffectCollector out) {
+        StreamRow row = StreamRow.newBuilder()
+                .setAccount(account)
+                .setConfig(config)
+                .setCreatedNanos(out.timeNanos())
+                .setContent(StreamContent.emptyRow(newId(), channel.last(), 0).toBuilder()
+                        .setFirst(channel.first()))
+                .build();
+        Stream stream = add(channel, row);
+        channel.changed();
+        announce(stream, config);
+        return stream;
+    }
 
-/** Gives a stream a configuration that has passed {@link #check}. */
+    /** Gives a stream a configuration that has passed {@link #check}. */
     public void update(Stream stream, StreamConfig config, EffectCollector out) {
         stream.configure(config, out);
         if (!stream.enforce(out)) {

@@ -70,7 +70,8 @@ public final class ChangeTracker {
                         .filter(Channel::hasOwnMessages)
                         .toList(),
                 select(Consumer.class, state.subscriptions().consumers()).stream()
-                        .filter(consumer -> (consumer.isDeleted() || consumer.hasSubscriptions()) && consumer.channel().hasOwnMessages())
+                        .filter(consumer -> (consumer.isDeleted() || consumer.hasSubscriptions())
+                                && consumer.channel().hasOwnMessages())
                         .toList(),
                 select(ClientSession.class, state.sessionTable().all()));
         isAllChanged = false;

@@ -1,8 +1,6 @@
 package io.stanchion.raftsm.model.view;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.model.stream.Work;
 
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
@@ -10,6 +8,8 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.stream.Work;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -118,11 +118,17 @@ public final class StateQueries {
     }
 
     /** A view has the bounds of its stream. */
-private static ChannelStatus status(Channel channel) {
-Stream viewed = channel.isView() ? channel.source().stream() : null;
-return new ChannelStatus(channel.id(), channel.name(),
-viewed == null ? channel.messages().count() : viewed.content().count(SubjectFilter.literal(channel.subject()), 0, Work.unlimited()),
-channel.bytes(), channel.source().first(), channel.source().last(),
+    private static ChannelStatus status(Channel channel) {
+        Stream viewed = channel.isView() ? channel.source().stream() : null;
+        return new ChannelStatus(
+                channel.id(),
+                channel.name(),
+                viewed == null
+                        ? channel.messages().count()
+                        : viewed.content().count(SubjectFilter.literal(channel.subject()), 0, Work.unlimited()),
+                channel.bytes(),
+                channel.source().first(),
+                channel.source().last(),
                 channel.lastTimestampNanos(),
                 channel.subscriptions().size(),
                 channel.limits(),

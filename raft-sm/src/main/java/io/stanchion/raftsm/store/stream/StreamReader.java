@@ -218,10 +218,11 @@ public final class StreamReader {
     }
 
     private ByteString subjectOfChannel(long id) {
-return Objects.requireNonNullElse(query(() -> state.streams().byId(id), stream -> stream.channel().subject()), ByteString.EMPTY);
-}
+        return Objects.requireNonNullElse(
+                query(() -> state.streams().byId(id), stream -> stream.channel().subject()), ByteString.EMPTY);
+    }
 
-private @Nullable StoredMessage load(long id, long wanted) {
+    private @Nullable StoredMessage load(long id, long wanted) {
         List<StoredMessage> found = new ArrayList<>(1);
         messages.read(id, wanted, wanted, (sequence, timestampNanos, record) -> {
             StreamRecords.Fields fields = StreamRecords.parse(record);

@@ -1,5 +1,4 @@
 package io.stanchion.node.delivery.jetstream;
-import io.stanchion.raftsm.delivery.SkippedMessages;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
@@ -18,6 +17,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.raftsm.delivery.Dispatchers;
+import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
@@ -54,7 +54,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     private final JetStreamConsumers consumers;
     private final PageLoader loader;
     private final LargeDeliveries large;
-private final ViewLookups views;
+    private final ViewLookups views;
     private final Outbox.PageBuffer buffer = new Outbox.PageBuffer();
 
     /** On the log's clock. */
@@ -93,14 +93,15 @@ private final ViewLookups views;
         consumers = new JetStreamConsumers(leader.dispatchers, term.number(), leader.clocks::logNanos, this);
         loader = new PageLoader(reader, leader.mailbox, this::onLoaded);
         large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, this::schedule);
-views = new ViewLookups(ports.streams(), loader.threads(), leader.mailbox, new SkippedMessages(leader.dispatchers));
+        views = new ViewLookups(
+                ports.streams(), loader.threads(), leader.mailbox, new SkippedMessages(leader.dispatchers));
     }
 
     public ViewLookups views() {
-return views;
-}
+        return views;
+    }
 
-public JetStreamConsumers consumers() {
+    public JetStreamConsumers consumers() {
         return consumers;
     }
 

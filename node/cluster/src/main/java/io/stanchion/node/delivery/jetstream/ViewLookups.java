@@ -1,21 +1,21 @@
 package io.stanchion.node.delivery.jetstream;
-import io.stanchion.proto.SubjectFilter;
-import java.util.Objects;
+
 import io.stanchion.node.delivery.Mailbox;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.raftsm.model.stream.StreamContent;
-import io.stanchion.raftsm.delivery.SkippedMessages;
-import java.util.ArrayList;
-import io.stanchion.raftsm.delivery.pending.Span;
-import java.util.concurrent.Executor;
-import java.util.List;
-import io.stanchion.raftsm.store.stream.StreamReader;
-import java.util.HashMap;
-import io.stanchion.raftsm.model.stream.Work;
-import java.util.Map;
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.Delivery;
+import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-
+import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.model.stream.StreamContent;
+import io.stanchion.raftsm.model.stream.Work;
+import io.stanchion.raftsm.store.stream.StreamReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -59,11 +59,15 @@ public final class ViewLookups {
     private void start(List<Request> requests) {
         Delivery first = requests.get(0).delivery;
         waiting.put(first.subscription(), new ArrayList<>());
-        SubjectFilter filter = SubjectFilter.of(QualifiedName.of(first.channel()).name());
+        SubjectFilter filter =
+                SubjectFilter.of(QualifiedName.of(first.channel()).name());
         loaders.execute(() -> {
             try {
                 List<Result> results = streams.readSnapshot(
-                        first.channelId(), content -> requests.stream().map(request -> lookUp(request, filter, content)).toList());
+                        first.channelId(),
+                        content -> requests.stream()
+                                .map(request -> lookUp(request, filter, content))
+                                .toList());
                 mailbox.post(() -> finish(first.subscription(), Objects.requireNonNullElse(results, List.of())));
             } catch (RuntimeException e) {
                 mailbox.post(() -> {
@@ -75,8 +79,11 @@ public final class ViewLookups {
 
     private static Result lookUp(Request request, SubjectFilter filter, StreamContent content) {
         long last = request.delivery.last();
-        SequenceRanges matches = content.matches(filter, request.delivery.first(), last, Integer.MAX_VALUE, Work.unlimited()).ranges();
-        SequenceRanges next = content.matches(filter, last + 1, content.last(), 1, Work.unlimited()).ranges();
+        SequenceRanges matches = content.matches(
+                        filter, request.delivery.first(), last, Integer.MAX_VALUE, Work.unlimited())
+                .ranges();
+        SequenceRanges next = content.matches(filter, last + 1, content.last(), 1, Work.unlimited())
+                .ranges();
         return new Result(request, matches, Math.min(next.nextPresent(0), content.last() + 1));
     }
 
@@ -89,7 +96,11 @@ public final class ViewLookups {
                     result.request.send.accept(delivery.of(span.part(result.matches.first(i), result.matches.last(i))));
                 }
             }
-            skipped.onLookedUp(result.request.consumer, delivery, result.matches.complement(span.first(), span.last()), result.nextMatch);
+            skipped.onLookedUp(
+                    result.request.consumer,
+                    delivery,
+                    result.matches.complement(span.first(), span.last()),
+                    result.nextMatch);
         }
         List<Request> queued = Objects.requireNonNull(waiting.remove(subscription));
         if (!queued.isEmpty()) {

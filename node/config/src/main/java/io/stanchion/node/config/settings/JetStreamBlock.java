@@ -1,8 +1,4 @@
 package io.stanchion.node.config.settings;
-import io.stanchion.proto.QualifiedName;
-import io.stanchion.raftsm.model.limits.QualifiedPattern;
-import io.stanchion.proto.bridge.Exposure;
-import io.stanchion.node.config.type.StringListType;
 
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.node.config.JetStreamConfig;
@@ -11,11 +7,15 @@ import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.type.StringListType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.AccountLimits;
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.bridge.Exposure;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import java.io.File;
 import java.time.Duration;
 import java.util.Comparator;
@@ -36,10 +36,15 @@ public final class JetStreamBlock {
             "store_dir");
     static final Setting<String> DOMAIN = Setting.of(
             Section.JETSTREAM, "domain", ValueTypes.NAME, "", "the name of this JetStream behind leaf links");
-    static final Setting<List<String>> EXPOSE = Setting.of(Section.JETSTREAM, ReloadScope.LEADER, "expose",
- new StringListType("a channel or a pattern of channels, or a list of them"), List.of(), "the channels that are streams too");
+    static final Setting<List<String>> EXPOSE = Setting.of(
+            Section.JETSTREAM,
+            ReloadScope.LEADER,
+            "expose",
+            new StringListType("a channel or a pattern of channels, or a list of them"),
+            List.of(),
+            "the channels that are streams too");
 
-static final Setting<Long> MAX_MEMORY =
+    static final Setting<Long> MAX_MEMORY =
             size("max_memory_store max_mem_store max_mem", "bytes of all memory streams, -1 for no limit");
     static final Setting<Long> MAX_FILE = size("max_file_store max_file", "bytes of all file streams, -1 for no limit");
     static final Setting<Integer> MAX_ACK_PENDING =
@@ -50,7 +55,15 @@ static final Setting<Long> MAX_MEMORY =
             "duplicate_window", ValueTypes.duration(Duration.ZERO), Duration.ZERO, "of each stream, 0 for no limit");
 
     static final List<Setting<?>> ALL = List.of(
-            ENABLED, STORE_DIR, DOMAIN, EXPOSE, MAX_MEMORY, MAX_FILE, MAX_ACK_PENDING, MAX_REQUEST_BATCH, DUPLICATE_WINDOW);
+            ENABLED,
+            STORE_DIR,
+            DOMAIN,
+            EXPOSE,
+            MAX_MEMORY,
+            MAX_FILE,
+            MAX_ACK_PENDING,
+            MAX_REQUEST_BATCH,
+            DUPLICATE_WINDOW);
 
     /** nats-server keeps its files in the subdirectory {@code jetstream}, which stays untouched. */
     private static final String SUBDIRECTORY = "stanchion";
@@ -121,12 +134,12 @@ static final Setting<Long> MAX_MEMORY =
             errors.warn(location, "streams are not mirrored: the database of sql_mirror holds channels only");
         }
         for (String pattern : values.get(EXPOSE)) {
-String problem = problemOfExposed(pattern, accounts, values);
-if (!problem.isEmpty()) {
-errors.add(values.locationOf(EXPOSE), "jetstream.expose", '"' + pattern + "\" " + problem);
-}
-}
-if (accounts.contains(values.get(AccountSettings.SYSTEM))) {
+            String problem = problemOfExposed(pattern, accounts, values);
+            if (!problem.isEmpty()) {
+                errors.add(values.locationOf(EXPOSE), "jetstream.expose", '"' + pattern + "\" " + problem);
+            }
+        }
+        if (accounts.contains(values.get(AccountSettings.SYSTEM))) {
             errors.add(
                     values.locationOf(AccountSettings.ACCOUNTS),
                     "accounts",
@@ -135,22 +148,25 @@ if (accounts.contains(values.get(AccountSettings.SYSTEM))) {
     }
 
     /** Completes a sentence that begins with the pattern; empty if the pattern can have an effect. */
-private static String problemOfExposed(String pattern, List<String> accountsWithJetStream, SettingValues values) {
-QualifiedName name = QualifiedName.of(pattern);
-boolean isHome = name.account().equals(QualifiedName.HOME);
-String account = isHome ? AccountSettings.streaming(values) : name.account();
-if (!QualifiedPattern.isValid(pattern)) {
-return "is neither a channel nor a pattern like orders.>";
-} else if (!Exposure.canInclude(name.name())) {
-return "cannot be exposed, because it has a blank or begins with _ or $; remove it";
-} else if (!account.equals(AccountSettings.streaming(values)) && !values.get(AccountSettings.MORE_STREAMING).contains(account)) {
-return "is in an account without streaming; add " + account + " to streaming.more_accounts";
-}
-boolean hasJetStream = OperatorSettings.areOn(values) || accountsWithJetStream.contains(account) || (account.equals(Account.GLOBAL) && hasGlobalAccountOnly(values));
-return hasJetStream ? "" : "is in the account " + account + ", which has no JetStream; enable jetstream there";
-}
+    private static String problemOfExposed(String pattern, List<String> accountsWithJetStream, SettingValues values) {
+        QualifiedName name = QualifiedName.of(pattern);
+        boolean isHome = name.account().equals(QualifiedName.HOME);
+        String account = isHome ? AccountSettings.streaming(values) : name.account();
+        if (!QualifiedPattern.isValid(pattern)) {
+            return "is neither a channel nor a pattern like orders.>";
+        } else if (!Exposure.canInclude(name.name())) {
+            return "cannot be exposed, because it has a blank or begins with _ or $; remove it";
+        } else if (!account.equals(AccountSettings.streaming(values))
+                && !values.get(AccountSettings.MORE_STREAMING).contains(account)) {
+            return "is in an account without streaming; add " + account + " to streaming.more_accounts";
+        }
+        boolean hasJetStream = OperatorSettings.areOn(values)
+                || accountsWithJetStream.contains(account)
+                || (account.equals(Account.GLOBAL) && hasGlobalAccountOnly(values));
+        return hasJetStream ? "" : "is in the account " + account + ", which has no JetStream; enable jetstream there";
+    }
 
-/** Completes a sentence that begins with "JetStream"; empty if the other settings allow it. */
+    /** Completes a sentence that begins with "JetStream"; empty if the other settings allow it. */
     private static String conflict(SettingValues values) {
         if (!values.get(ExternalSettings.NATS_SERVER).isEmpty()) {
             return "needs the NATS server of this node, but an external one is configured; enable JetStream there, or remove nats_server_url";
@@ -183,7 +199,9 @@ return hasJetStream ? "" : "is in the account " + account + ", which has no JetS
                 .setMaxAckPending(values.get(MAX_ACK_PENDING))
                 .setMaxRequestBatch(values.get(MAX_REQUEST_BATCH))
                 .setMaxDuplicateWindowNanos(values.get(DUPLICATE_WINDOW).toNanos())
-                .addAllAccounts(limitsOfAccounts(values)).addAllExpose(values.get(EXPOSE)).setHomeAccount(AccountSettings.streaming(values));
+                .addAllAccounts(limitsOfAccounts(values))
+                .addAllExpose(values.get(EXPOSE))
+                .setHomeAccount(AccountSettings.streaming(values));
         if (hasGlobalAccountOnly(values)) {
             settings.addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount(Account.GLOBAL));
         }

@@ -1,10 +1,11 @@
 package io.stanchion.node.server.jetstream;
-import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.proto.bridge.BridgeNames;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import io.stanchion.proto.bridge.Exposure;
+
 import io.stanchion.gateway.service.ExposedChannels;
+import io.stanchion.proto.bridge.BridgeNames;
+import io.stanchion.proto.bridge.Exposure;
+import io.stanchion.proto.jetstream.StreamConfig;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What the replica of this node has made of the channels of one account. Thread-safe. */
 final class CatalogExposure implements ExposedChannels {

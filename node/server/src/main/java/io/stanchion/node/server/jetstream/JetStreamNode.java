@@ -1,12 +1,10 @@
 package io.stanchion.node.server.jetstream;
-import io.stanchion.proto.bridge.Exposure;
-import io.stanchion.raftsm.model.limits.JetStreamLimits;
-import io.stanchion.gateway.service.ExposedChannels;
 
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.node.calls.CallForwarder;
@@ -15,12 +13,14 @@ import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.jetstream.JetStreamPorts;
 import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.proto.bridge.Exposure;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.raftsm.model.ReplicaEvent;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class JetStreamNode implements AutoCloseable {
 
     private volatile Exposure exposure = JetStreamLimits.OFF.exposure();
 
-/** Builds all components without starting them. */
+    /** Builds all components without starting them. */
     public JetStreamNode(NodeConfig config, JetStreamParts parts) {
         this.parts = parts;
         this.configured = new ConfiguredJetStream(config.jetStream(), this::onJwtChanged);
@@ -95,16 +95,17 @@ public final class JetStreamNode implements AutoCloseable {
                 calls,
                 parts.calls().timers(),
                 () -> inForce,
-                group::describe, exposedIn(account.name()),
+                group::describe,
+                exposedIn(account.name()),
                 resources));
     }
 
     /** @param account its name in JetStream, also for the home account of NATS Streaming */
-public ExposedChannels exposedIn(String account) {
-return new CatalogExposure(account, catalog, () -> exposure);
-}
+    public ExposedChannels exposedIn(String account) {
+        return new CatalogExposure(account, catalog, () -> exposure);
+    }
 
-/** Sends an advisory to the subscribers in an account. */
+    /** Sends an advisory to the subscribers in an account. */
     private void publish(String account, Advisory advisory) {
         JetStreamService service = catalog.services().get(account);
         if (service != null) {
@@ -159,7 +160,7 @@ return new CatalogExposure(account, catalog, () -> exposure);
                     "JetStream is not served any more, because it is off on the leader; give all nodes the same settings");
         }
         inForce = settings;
-exposure = replicated.jetStream().exposure();
+        exposure = replicated.jetStream().exposure();
         catalog.serve(settings.getEnabled());
     }
 

@@ -1,13 +1,13 @@
 package io.stanchion.node.server.jetstream;
-import com.google.protobuf.ByteString;
-import io.stanchion.proto.SubjectFilter;
-import io.stanchion.proto.QualifiedName;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.jetstream.JetStreamService;
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.store.stream.StreamEntry;
 import java.util.Collections;
@@ -38,7 +38,7 @@ final class StreamCatalog implements AutoCloseable {
 
     private final Set<QualifiedName> channels = ConcurrentHashMap.newKeySet();
 
-// Guarded by this.
+    // Guarded by this.
     private final Map<String, Account> accounts = new HashMap<>();
     private final Map<String, Interest> refusals = new HashMap<>();
     private boolean isServing;
@@ -57,25 +57,26 @@ final class StreamCatalog implements AutoCloseable {
     }
 
     /** Whether this channel of NATS Streaming is a stream. Takes no lock. */
-boolean hasChannel(String account, String channel) {
-return channels.contains(new QualifiedName(account, channel));
-}
+    boolean hasChannel(String account, String channel) {
+        return channels.contains(new QualifiedName(account, channel));
+    }
 
-/** The name of the stream that takes this subject; null if there is none. Takes no lock. */
-@Nullable
-String streamTaking(String account, String subject) {
-ByteString wanted = ByteString.copyFromUtf8(subject);
-for (StreamConfig stream : streamsByAccount.getOrDefault(account, Map.of()).values()) {
-for (int i = 0; i < stream.getSubjectsCount(); i++) {
-if (SubjectFilter.overlap(stream.getSubjectsBytes(i), wanted)) {
-return stream.getName();
-}
-}
-}
-return null;
-}
+    /** The name of the stream that takes this subject; null if there is none. Takes no lock. */
+    @Nullable
+    String streamTaking(String account, String subject) {
+        ByteString wanted = ByteString.copyFromUtf8(subject);
+        for (StreamConfig stream :
+                streamsByAccount.getOrDefault(account, Map.of()).values()) {
+            for (int i = 0; i < stream.getSubjectsCount(); i++) {
+                if (SubjectFilter.overlap(stream.getSubjectsBytes(i), wanted)) {
+                    return stream.getName();
+                }
+            }
+        }
+        return null;
+    }
 
-/** The running services, by account. Takes no lock. */
+    /** The running services, by account. Takes no lock. */
     Map<String, JetStreamService> services() {
         return Collections.unmodifiableMap(services);
     }
@@ -86,11 +87,11 @@ return null;
         Map<String, StreamConfig> streams =
                 streamsByAccount.computeIfAbsent(account, added -> new ConcurrentHashMap<>());
         StreamConfig former = config == null ? streams.remove(name) : streams.put(name, config);
-if (config != null && !config.getChannel().isEmpty()) {
-channels.add(new QualifiedName(account, config.getChannel()));
-} else if (former != null) {
-channels.remove(new QualifiedName(account, former.getChannel()));
-}
+        if (config != null && !config.getChannel().isEmpty()) {
+            channels.add(new QualifiedName(account, config.getChannel()));
+        } else if (former != null) {
+            channels.remove(new QualifiedName(account, former.getChannel()));
+        }
         if (service != null && config == null) {
             service.onStreamDeleted(name);
         } else if (service != null && config != null) {

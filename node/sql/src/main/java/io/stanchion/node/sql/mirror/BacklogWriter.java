@@ -73,7 +73,8 @@ final class BacklogWriter {
         StoredChannel stored = channels.get(channel.id());
         return stored != null
                 && stored.first == channel.first()
-                && stored.last == channel.last() && stored.deleted.equals(channel.deleted())
+                && stored.last == channel.last()
+                && stored.deleted.equals(channel.deleted())
                 && channel.ownLimits().equals(stored.ownLimits)
                 && channel.consumers().isEmpty();
     }

@@ -1,8 +1,8 @@
 package io.stanchion.node.sql.mirror;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import io.stanchion.node.sql.row.SubscriptionRow;
 import io.stanchion.proto.command.OwnLimitsProto;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.Channel;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.Map;
  * @param id in the replicated state
  * @param first {@code last + 1} if the channel is empty
  * @param bytes of all its messages
-  * @param deleted the single messages that JetStream has deleted
+ * @param deleted the single messages that JetStream has deleted
  * @param consumers by ID; a deleted consumer has no rows. The rows have no channel ID yet
  */
 record ChannelChange(
@@ -21,7 +21,10 @@ record ChannelChange(
         String name,
         long first,
         long last,
-        long bytes, long lastTimestampNanos, SequenceRanges deleted, OwnLimitsProto ownLimits,
+        long bytes,
+        long lastTimestampNanos,
+        SequenceRanges deleted,
+        OwnLimitsProto ownLimits,
         Map<Long, List<SubscriptionRow>> consumers) {
 
     static ChannelChange of(Channel channel, Map<Long, List<SubscriptionRow>> consumers) {
@@ -30,7 +33,9 @@ record ChannelChange(
                 channel.name(),
                 channel.messages().deleted().nextAbsent(channel.first()),
                 channel.last(),
-                channel.bytes(), channel.lastTimestampNanos(), channel.messages().deleted(),
+                channel.bytes(),
+                channel.lastTimestampNanos(),
+                channel.messages().deleted(),
                 channel.ownLimits(),
                 consumers);
     }

@@ -1,9 +1,9 @@
 package io.stanchion.node.sql.mirror;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.node.sql.row.ChannelRow;
 import io.stanchion.node.sql.row.RowWriter;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -56,39 +56,39 @@ final class MessageCopier {
         }
         while (stored.last < wanted.last()) {
             long next = wanted.deleted().nextAbsent(stored.last + 1);
-if (next > wanted.last()) {
-stored.last = wanted.last();
-break;
-}
-List<Message> page = read(wanted, next);
-if (page.isEmpty()) {
+            if (next > wanted.last()) {
+                stored.last = wanted.last();
+                break;
+            }
+            List<Message> page = read(wanted, next);
+            if (page.isEmpty()) {
                 return false;
             }
             add(page, stored);
         }
         deleteSingleMessages(wanted, stored);
-return tryDeleteBefore(wanted.first(), stored);
-}
+        return tryDeleteBefore(wanted.first(), stored);
+    }
 
-/** See {@link RowWriter#addPlaceholder}. */
-private void deleteSingleMessages(ChannelChange wanted, StoredChannel stored) throws SQLException {
-SequenceRanges deleted = wanted.deleted();
-for (int i = 0; i < deleted.ranges(); i++) {
-if (!stored.deleted.encloses(deleted.first(i), deleted.last(i))) {
-rows.deleteMessages(stored.id, deleted.first(i), deleted.last(i));
-}
-}
-long placeholder = !stored.isEmpty() && deleted.encloses(stored.last, stored.last) ? stored.last : 0;
-if (stored.placeholder != 0 && stored.placeholder != placeholder) {
-rows.deleteMessages(stored.id, stored.placeholder, stored.placeholder);
-}
-if (placeholder != 0) {
-rows.deleteMessages(stored.id, placeholder, placeholder);
-rows.addPlaceholder(stored.row(), placeholder, wanted.lastTimestampNanos());
-}
-stored.deleted = deleted;
-stored.placeholder = placeholder;
-}
+    /** See {@link RowWriter#addPlaceholder}. */
+    private void deleteSingleMessages(ChannelChange wanted, StoredChannel stored) throws SQLException {
+        SequenceRanges deleted = wanted.deleted();
+        for (int i = 0; i < deleted.ranges(); i++) {
+            if (!stored.deleted.encloses(deleted.first(i), deleted.last(i))) {
+                rows.deleteMessages(stored.id, deleted.first(i), deleted.last(i));
+            }
+        }
+        long placeholder = !stored.isEmpty() && deleted.encloses(stored.last, stored.last) ? stored.last : 0;
+        if (stored.placeholder != 0 && stored.placeholder != placeholder) {
+            rows.deleteMessages(stored.id, stored.placeholder, stored.placeholder);
+        }
+        if (placeholder != 0) {
+            rows.deleteMessages(stored.id, placeholder, placeholder);
+            rows.addPlaceholder(stored.row(), placeholder, wanted.lastTimestampNanos());
+        }
+        stored.deleted = deleted;
+        stored.placeholder = placeholder;
+    }
 
     /** Continues behind messages that were trimmed before they were copied. */
     private boolean trySkip(ChannelChange wanted, StoredChannel stored) throws SQLException {

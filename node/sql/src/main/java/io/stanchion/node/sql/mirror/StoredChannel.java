@@ -1,8 +1,8 @@
 package io.stanchion.node.sql.mirror;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import io.stanchion.node.sql.row.ChannelRow;
 import io.stanchion.proto.command.OwnLimitsProto;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +16,12 @@ final class StoredChannel {
     long last;
 
     /** The single messages that were deleted through this connection. */
-SequenceRanges deleted = SequenceRanges.EMPTY;
+    SequenceRanges deleted = SequenceRanges.EMPTY;
 
-/** The empty message that stands for a deleted last one; 0 if there is none. */
-long placeholder;
+    /** The empty message that stands for a deleted last one; 0 if there is none. */
+    long placeholder;
 
-/** Of the last message at the time of the scan; 0 if there was none. */
+    /** Of the last message at the time of the scan; 0 if there was none. */
     long scannedTimestampNanos;
 
     /** Null until the row in StanchionChannels is known to be up to date. */

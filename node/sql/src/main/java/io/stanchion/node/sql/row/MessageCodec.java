@@ -1,10 +1,10 @@
 package io.stanchion.node.sql.row;
-import io.stanchion.proto.StreamRecords;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.stanchion.node.oldstore.PayloadCipher;
+import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.Varints;
 import io.stanchion.proto.stan.MsgProto;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class MessageCodec {
         MsgProto tail = MsgProto.newBuilder().setTimestamp(timestampNanos).build();
         try {
             ByteString plain = StreamRecords.withoutStreamFields(record);
-ByteString fields = cipher == null ? plain : encrypt(plain, cipher);
+            ByteString fields = cipher == null ? plain : encrypt(plain, cipher);
             return head.toByteString().concat(fields).concat(tail.toByteString());
         } catch (IOException e) {
             throw new UncheckedIOException("message " + sequence + " of channel " + channel + " is malformed", e);

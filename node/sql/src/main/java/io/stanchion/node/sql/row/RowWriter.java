@@ -143,18 +143,18 @@ public final class RowWriter implements AutoCloseable {
     }
 
     /**
- * Adds an empty message in place of a deleted last one. nats-streaming-server skips a gap, but takes the last sequence of a channel from its
- * last row, and would use it again.
- */
-public void addPlaceholder(ChannelRow channel, long sequence, long timestampNanos) throws SQLException {
-addMessage(channel, sequence, timestampNanos, ByteString.EMPTY);
-}
+     * Adds an empty message in place of a deleted last one. nats-streaming-server skips a gap, but takes the last sequence of a channel from its
+     * last row, and would use it again.
+     */
+    public void addPlaceholder(ChannelRow channel, long sequence, long timestampNanos) throws SQLException {
+        addMessage(channel, sequence, timestampNanos, ByteString.EMPTY);
+    }
 
-public void deleteMessages(int channelId, long first, long last) throws SQLException {
-batches.add("DELETE FROM Messages WHERE id = ? AND seq >= ? AND seq <= ?", channelId, first, last);
-}
+    public void deleteMessages(int channelId, long first, long last) throws SQLException {
+        batches.add("DELETE FROM Messages WHERE id = ? AND seq >= ? AND seq <= ?", channelId, first, last);
+    }
 
-public void deleteMessagesBefore(int channelId, long first) throws SQLException {
+    public void deleteMessagesBefore(int channelId, long first) throws SQLException {
         batches.add("DELETE FROM Messages WHERE id = ? AND seq < ?", channelId, first);
     }
 

@@ -1,5 +1,4 @@
 package io.stanchion.node.sql.row;
-import io.stanchion.raftsm.model.consumer.JetStreamMember;
 
 import io.stanchion.node.oldstore.UnacknowledgedMessages;
 import io.stanchion.proto.QualifiedName;
@@ -13,6 +12,7 @@ import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.Subscription;
+import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import java.util.List;
 
@@ -100,10 +100,10 @@ public final class StateRows {
         }
         if (holders.get(0).id() == consumer.members().get(0).id()) {
             pending.addAll(consumer.undelivered());
-JetStreamMember shared = consumer.jetStreamMember();
-if (shared != null) {
-shared.pending().ranges().forEach(range -> pending.addAll(range.span()));
-}
+            JetStreamMember shared = consumer.jetStreamMember();
+            if (shared != null) {
+                shared.pending().ranges().forEach(range -> pending.addAll(range.span()));
+            }
         }
         return pending.upTo(consumer.lastSent());
     }

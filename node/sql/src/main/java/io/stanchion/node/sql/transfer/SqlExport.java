@@ -102,7 +102,8 @@ public final class SqlExport {
     /** @param account empty for the home account */
     public static List<Channel> channelsOf(MachineState state, String account) {
         return state.channels().stream()
-                .filter(Channel::hasOwnMessages).filter(channel -> QualifiedName.of(channel.name()).account().equals(account))
+                .filter(Channel::hasOwnMessages)
+                .filter(channel -> QualifiedName.of(channel.name()).account().equals(account))
                 .toList();
     }
 
@@ -111,14 +112,15 @@ public final class SqlExport {
         ChannelRow row = StateRows.channel(channel, id);
         writer.putChannels(List.of(row));
         writer.addMessages(row, messages, channel.id(), channel.first(), channel.last());
-if (channel.messages().deleted().encloses(channel.last(), channel.last())) {
-writer.addPlaceholder(row, channel.last(), channel.lastTimestampNanos());
-}
+        if (channel.messages().deleted().encloses(channel.last(), channel.last())) {
+            writer.addPlaceholder(row, channel.last(), channel.lastTimestampNanos());
+        }
         List<SubscriptionRow> durables = new ArrayList<>();
         for (Consumer consumer : channel.consumers()) {
             durables.addAll(StateRows.subscriptions(consumer, id, false));
         }
         writer.putSubscriptions(durables);
-        return new ExportedChannel(row.name(), channel.first(), channel.last(), channel.messages().count(), durables.size());
+        return new ExportedChannel(
+                row.name(), channel.first(), channel.last(), channel.messages().count(), durables.size());
     }
 }

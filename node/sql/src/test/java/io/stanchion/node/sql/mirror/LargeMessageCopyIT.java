@@ -1,5 +1,4 @@
 package io.stanchion.node.sql.mirror;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import io.stanchion.node.sql.row.PayloadEncryption;
 import io.stanchion.node.sql.row.RowWriter;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.command.OwnLimitsProto;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +37,16 @@ class LargeMessageCopyIT {
     void shouldReadOnlyTheLargeMessagesThatFitIntoTheTransaction() throws Exception {
         TestDatabase database = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
         long smallOnAverage = 1_000;
-        ChannelChange wanted =
-                new ChannelChange(1, "orders", 1, 20, smallOnAverage, 0, SequenceRanges.EMPTY, OwnLimitsProto.getDefaultInstance(), Map.of());
+        ChannelChange wanted = new ChannelChange(
+                1,
+                "orders",
+                1,
+                20,
+                smallOnAverage,
+                0,
+                SequenceRanges.EMPTY,
+                OwnLimitsProto.getDefaultInstance(),
+                Map.of());
         StoredChannel stored = new StoredChannel(1, "orders", 1, 0);
         try (SqlConnection connection = SqlConnection.open(database.sqlSource(), TIMEOUT_MILLIS);
                 RowWriter rows = new RowWriter(database.sqlSource(), connection.jdbc(), PayloadEncryption.NONE)) {

@@ -1,8 +1,4 @@
 package io.stanchion.node.sql.mirror;
-import java.util.ArrayList;
-import io.stanchion.proto.StreamRecords;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import java.util.stream.LongStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,12 +8,16 @@ import io.stanchion.node.sql.Schema;
 import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.node.sql.row.PayloadEncryption;
 import io.stanchion.node.sql.row.RowWriter;
+import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +58,16 @@ class MessageCopierIT {
             rows.putChannels(List.of(stored.row()));
             copier.beginTransaction();
             copier.copy(
-                    new ChannelChange(1, name, 1, messages, messages, 0, SequenceRanges.EMPTY, OwnLimitsProto.getDefaultInstance(), Map.of()),
+                    new ChannelChange(
+                            1,
+                            name,
+                            1,
+                            messages,
+                            messages,
+                            0,
+                            SequenceRanges.EMPTY,
+                            OwnLimitsProto.getDefaultInstance(),
+                            Map.of()),
                     stored);
             rows.flush();
             connection.commit();
@@ -75,40 +84,57 @@ class MessageCopierIT {
     }
 
     @Test
-void shouldLeaveOutDeletedMessagesButKeepARowForTheLastSequence() throws Exception {
-connect(Dialect.POSTGRES);
-StoredChannel stored = new StoredChannel(1, "orders", 1, 0);
-SequenceRanges deleted = SequenceRanges.of(2, 2);
+    void shouldLeaveOutDeletedMessagesButKeepARowForTheLastSequence() throws Exception {
+        connect(Dialect.POSTGRES);
+        StoredChannel stored = new StoredChannel(1, "orders", 1, 0);
+        SequenceRanges deleted = SequenceRanges.of(2, 2);
 
-assertThat(copyWithout(deleted, 4, stored)).containsExactly("1 data", "3 data", "4 data");
-assertThat(copyWithout(deleted.with(4), 4, stored)).containsExactly("1 data", "3 data", "4 ");
-assertThat(copyWithout(deleted.with(4).with(6), 6, stored)).containsExactly("1 data", "3 data", "5 data", "6 ");
-assertThat(DatabaseContent.scan(connection).checksum()).isEqualTo(stored.checksum());
-}
+        assertThat(copyWithout(deleted, 4, stored)).containsExactly("1 data", "3 data", "4 data");
+        assertThat(copyWithout(deleted.with(4), 4, stored)).containsExactly("1 data", "3 data", "4 ");
+        assertThat(copyWithout(deleted.with(4).with(6), 6, stored)).containsExactly("1 data", "3 data", "5 data", "6 ");
+        assertThat(DatabaseContent.scan(connection).checksum()).isEqualTo(stored.checksum());
+    }
 
-/** Returns the sequence and the data of each row afterwards. The messages have a subject and headers, as those of JetStream do. */
-private List<String> copyWithout(SequenceRanges deleted, long lastStored, StoredChannel stored) throws Exception {
-ByteString record = StreamRecords.of(ByteString.copyFromUtf8("orders"), ByteString.copyFromUtf8("headers"), ByteString.copyFromUtf8("data"));
-try (RowWriter rows = new RowWriter(connection.source(), connection.jdbc(), PayloadEncryption.NONE)) {
-MessageCopier copier = new MessageCopier(connection, rows, (id, first, last, sink) -> LongStream.rangeClosed(first, last)
-.filter(sequence -> !deleted.encloses(sequence, sequence)).forEach(sequence -> sink.onMessage(sequence, sequence, record)));
-rows.putChannels(List.of(stored.row()));
-copier.beginTransaction();
-assertThat(copier.copy(new ChannelChange(1, "orders", 1, lastStored, 1, lastStored, deleted, OwnLimitsProto.getDefaultInstance(), Map.of()), stored)).isTrue();
-rows.flush();
-}
-List<byte[]> rows = new ArrayList<>();
-connection.forEach("SELECT data FROM Messages ORDER BY seq", row -> rows.add(row.getBytes(1)));
-List<String> texts = new ArrayList<>();
-for (byte[] row : rows) {
-MsgProto message = MsgProto.parseFrom(row);
-assertThat(message.getUnknownFields().asMap()).isEmpty();
-texts.add(message.getSequence() + " " + message.getData().toStringUtf8());
-}
-return texts;
-}
+    /** Returns the sequence and the data of each row afterwards. The messages have a subject and headers, as those of JetStream do. */
+    private List<String> copyWithout(SequenceRanges deleted, long lastStored, StoredChannel stored) throws Exception {
+        ByteString record = StreamRecords.of(
+                ByteString.copyFromUtf8("orders"), ByteString.copyFromUtf8("headers"), ByteString.copyFromUtf8("data"));
+        try (RowWriter rows = new RowWriter(connection.source(), connection.jdbc(), PayloadEncryption.NONE)) {
+            MessageCopier copier = new MessageCopier(
+                    connection,
+                    rows,
+                    (id, first, last, sink) -> LongStream.rangeClosed(first, last)
+                            .filter(sequence -> !deleted.encloses(sequence, sequence))
+                            .forEach(sequence -> sink.onMessage(sequence, sequence, record)));
+            rows.putChannels(List.of(stored.row()));
+            copier.beginTransaction();
+            assertThat(copier.copy(
+                            new ChannelChange(
+                                    1,
+                                    "orders",
+                                    1,
+                                    lastStored,
+                                    1,
+                                    lastStored,
+                                    deleted,
+                                    OwnLimitsProto.getDefaultInstance(),
+                                    Map.of()),
+                            stored))
+                    .isTrue();
+            rows.flush();
+        }
+        List<byte[]> rows = new ArrayList<>();
+        connection.forEach("SELECT data FROM Messages ORDER BY seq", row -> rows.add(row.getBytes(1)));
+        List<String> texts = new ArrayList<>();
+        for (byte[] row : rows) {
+            MsgProto message = MsgProto.parseFrom(row);
+            assertThat(message.getUnknownFields().asMap()).isEmpty();
+            texts.add(message.getSequence() + " " + message.getData().toStringUtf8());
+        }
+        return texts;
+    }
 
-@Test
+    @Test
     void shouldStoreTheLargestMessageThatMariaDbIsSaidToHoldEvenIfEveryByteIsEscaped() throws Exception {
         copy("orders", 1, connect(Dialect.MYSQL).messageBytesMax() - 100);
 
