@@ -146,7 +146,7 @@ class BackupIT {
     }
 
     /** The others become members without a command, and copy the data. */
-    static void startFrom(TestCluster cluster, TestNode first) {
+    private static void startFrom(TestCluster cluster, TestNode first) {
         first.start();
         cluster.awaitReady();
         List<CompletableFuture<Void>> others = cluster.nodes().stream()

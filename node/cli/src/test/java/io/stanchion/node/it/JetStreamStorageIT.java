@@ -151,7 +151,7 @@ class JetStreamStorageIT {
             }
 
             assertThat(run("restore", backups.toString(), "-c", config)).contains("messages in 3 streams");
-            BackupIT.startFrom(cluster, first);
+            cluster.nodes().forEach(cluster::restart); // the restored node first
             assertEqualReplicas(cluster);
             cluster.transfer(cluster.awaitFollower()); // it has its data from a checkpoint
             assertFilled(cluster);
