@@ -4,6 +4,7 @@ import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
+import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,9 +21,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client process with permanent subscribers, writers, a transient subscriber, and a client with short sessions. Reads
- * the commands {@code stop} (publishing) and {@code quit} from standard input, and answers {@code ready} and
- * {@code stopped}. Exits with its parent, at the end of the input.
+ * A client process with permanent subscribers, writers, a transient subscriber, a client with short sessions, and the
+ * {@link JetStreamWorkload}. Reads the commands {@code stop} (publishing), {@code drain} and {@code quit} from standard input, and answers
+ * {@code ready}, {@code stopped} and {@code drained}. Exits with its parent, at the end of the input.
  */
 public final class ClientMain {
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(40);
@@ -76,6 +78,8 @@ public final class ClientMain {
 
     private void run() throws IOException, InterruptedException {
         open();
+        Optional<JetStreamWorkload> jetStream =
+                plan.hasJetStream() ? Optional.of(JetStreamWorkload.start(plan, history, stopped)) : Optional.empty();
         System.out.println("ready");
         Thread publishing = new Thread(this::publishAll, "publish");
         publishing.setDaemon(true);
@@ -91,6 +95,11 @@ public final class ClientMain {
         }
         BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
         for (String order = orders.readLine(); order != null && !order.equals("quit"); order = orders.readLine()) {
+            if (order.equals("drain")) {
+                jetStream.ifPresent(JetStreamWorkload::drain);
+                System.out.println("drained");
+                continue;
+            }
             omits.set(false);
             stopped.set(true);
             publishing.join();
