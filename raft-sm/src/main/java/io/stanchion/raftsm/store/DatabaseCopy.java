@@ -22,7 +22,7 @@ public final class DatabaseCopy {
      */
     public record Content(LogPosition position, MachineTotals totals, StreamTotals streams) {
         public static Content of(MachineState state, LogPosition position) {
-            return new Content(position, state.totals(), StreamTotals.of(state.streams()));
+            return new Content(position, state.totals(), StreamTotals.of(state));
         }
     }
 

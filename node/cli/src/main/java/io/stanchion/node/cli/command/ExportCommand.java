@@ -189,7 +189,7 @@ public final class ExportCommand implements Callable<Integer> {
         List<ExportedChannel> channels =
                 BackupReader.read(directory, backup, storeEncryption(backup), (state, messages) -> {
                     checkAccount(state);
-                    warnOfStreams(StreamTotals.of(state.streams()));
+                    warnOfStreams(state);
                     long bytes = SqlExport.channelsOf(state, account).stream()
                             .mapToLong(Channel::bytes)
                             .sum();
@@ -235,7 +235,11 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private void warnOfStreams(StreamTotals streams) {
+    private void warnOfStreams(MachineState state) {
+StreamTotals streams = StreamTotals.of(state);
+if (state.streams().all().size() > streams.streams()) {
+commandLine().getErr().println("left out of the channels that are streams too: headers, and the consumers that only JetStream has");
+}
         if (streams.streams() > 0) {
             commandLine()
                     .getErr()

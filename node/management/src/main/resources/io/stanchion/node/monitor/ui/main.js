@@ -188,8 +188,10 @@ function byLag(one, other) {
 }
 
 function showAttention() {
-  // An ephemeral consumer without a client is about to be deleted.
-  const consumers = [...facts.consumers, ...facts.streamConsumers.filter(consumer => consumer.durable || consumer.progress !== 'offline')];
+  // An ephemeral consumer without a client is about to be deleted. The durables of a channel are consumers of its stream too.
+  const exposed = new Set(facts.streams.filter(stream => stream.isChannel).map(stream => stream.path));
+  const consumers = [...facts.consumers, ...facts.streamConsumers.filter(consumer =>
+    consumer.progress !== 'offline' || (consumer.durable && !exposed.has(consumer.path)))];
   const stuck = consumers.filter(consumer => consumer.progress === 'stuck');
   const offline = consumers.filter(consumer => consumer.progress === 'offline' && consumer.lag > 0).sort(byLag);
   const slow = consumers.filter(consumer => consumer.progress === 'behind' && consumer.lag_millis >= FAR_BEHIND_MILLIS).sort(byLag);
@@ -250,6 +252,8 @@ async function look() {
   lags = new Map();
   facts.consumers.forEach(consumer => lags.set(consumer.channel, Math.max(lags.get(consumer.channel) ?? 0, consumer.lag)));
   Object.assign(facts, streams.value);
+  const channelIds = new Set(facts.channels.map(channel => channel.channel_id));
+  facts.streams.forEach(stream => stream.isChannel = channelIds.has(stream.stream_id));
   note(facts.nodes, facts.channels, facts.streams);
   const refused = [channels, consumers, clients, streams].find(answer => answer.status === 'rejected');
   if (refused) {
@@ -290,7 +294,7 @@ async function refresh() {
   } finally {
     isLooking = false;
     document.body.classList.add('loaded');
-    showFigures(byId('figures'), [...facts.channels, ...facts.streams]);
+    showFigures(byId('figures'), [...facts.channels, ...facts.streams.filter(stream => !stream.isChannel)]);
     showNodes();
     showAttention();
     show();
