@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.node.sql.Dialect;
-import io.stanchion.node.sql.TestDatabase;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +11,8 @@ import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.ObjectStoreConfiguration;
 import io.stanchion.node.cli.command.CommandTree;
+import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.testkit.Soak;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -180,19 +180,21 @@ class JetStreamStorageIT {
     }
 
     @Test
-void shouldSayThatAnExportLeavesStreamsOut() throws Exception {
-TestDatabase target = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
-try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED, 1)) {
-String config = cluster.awaitLeader().file().toString();
-fill(cluster);
-eventually(() -> run("publish", "orders", "exported", "-c", config));
+    void shouldSayThatAnExportLeavesStreamsOut() throws Exception {
+        TestDatabase target = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED, 1)) {
+            String config = cluster.awaitLeader().file().toString();
+            fill(cluster);
+            eventually(() -> run("publish", "orders", "exported", "-c", config));
 
-assertThat(run("export", "--sql", target.source(), "-c", config))
-.contains("left out, because nats-streaming-server has no JetStream: 10 messages in 3 streams", "Exported 1 message in 1 channel");
-}
-}
+            assertThat(run("export", "--sql", target.source(), "-c", config))
+                    .contains(
+                            "left out, because nats-streaming-server has no JetStream: 10 messages in 3 streams",
+                            "Exported 1 message in 1 channel");
+        }
+    }
 
-@Test
+    @Test
     void shouldChargeStreamsAndConsumersToTheMemoryBudgetUntilTheyAreDeleted() throws Exception {
         try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED, 1, List.of("max_memory: 1MB"));
                 JetStreamClient js = connect(cluster)) {

@@ -236,10 +236,13 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private void warnOfStreams(MachineState state) {
-StreamTotals streams = StreamTotals.of(state);
-if (state.streams().all().size() > streams.streams()) {
-commandLine().getErr().println("left out of the channels that are streams too: headers, and the consumers that only JetStream has");
-}
+        StreamTotals streams = StreamTotals.of(state);
+        if (state.streams().all().size() > streams.streams()) {
+            commandLine()
+                    .getErr()
+                    .println(
+                            "left out of the channels that are streams too: headers, and the consumers that only JetStream has");
+        }
         if (streams.streams() > 0) {
             commandLine()
                     .getErr()
