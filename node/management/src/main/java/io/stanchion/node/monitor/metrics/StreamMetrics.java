@@ -259,6 +259,10 @@ final class StreamMetrics {
                         .filter(each -> each.item().getLag() == 0 || each.item().getLagMillis() > 0)
                         .toList(),
                 consumer -> consumer.getLagMillis() / MILLIS);
+        collectDeliveries(items);
+    }
+
+    private void collectDeliveries(List<Labelled<StreamConsumerSummary>> items) {
         add(
                 "unacknowledged_messages",
                 "Messages that were delivered and not acknowledged",
