@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.nats.streaming.StreamingConnection;
+import java.util.List;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JetStreamAdminIT {
     private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
-            jetstream { domain: hub }
+            jetstream { domain: hub, expose: ["jobs"] }
             accounts {
               SHOP { jetstream: enabled, users: [{ user: shop, password: pw }] }
               $SYS { users: [{ user: admin, password: pw }] }
@@ -34,7 +36,7 @@ class JetStreamAdminIT {
 
     @BeforeAll
     void startCluster() throws IOException {
-        cluster = TestCluster.startWith(ACCOUNTS, 3);
+        cluster = TestCluster.startWith(ACCOUNTS, 3, List.of("account: SHOP"));
     }
 
     @AfterAll
@@ -155,6 +157,19 @@ class JetStreamAdminIT {
     }
 
     @Test
+void shouldShowAnExposedChannelAndItsDurableAsAStreamAndAConsumer() throws Exception {
+try (StanClients clients = new StanClients(cluster, "shop")) {
+StreamingConnection session = clients.open("worker", follower);
+session.subscribe("jobs", "pool", message -> {}, ClusterTestBase.options().durableName("work").build()).close();
+ClusterTestBase.publish(session, "jobs", "1", "2");
+}
+
+assertPrints("SHOP/\\S*jobs 2 \\d+ B 1 2 .* ago 1 limits jobs", "streams");
+String stream = follower.page("/api/consumers").at("/stream_consumers/0/stream").asText();
+assertPrints("is 2 messages behind; the oldest of them is .* This stream is the channel jobs", "explain", "SHOP/" + stream);
+}
+
+@Test
     void shouldSayWhatWasMeant() throws IOException {
         js.createConsumer();
         assertThat(Shell.run(follower, "explain", "S", "c").err())
