@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import io.nats.streaming.StreamingConnection;
-import java.util.List;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.streaming.StreamingConnection;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -157,19 +157,28 @@ class JetStreamAdminIT {
     }
 
     @Test
-void shouldShowAnExposedChannelAndItsDurableAsAStreamAndAConsumer() throws Exception {
-try (StanClients clients = new StanClients(cluster, "shop")) {
-StreamingConnection session = clients.open("worker", follower);
-session.subscribe("jobs", "pool", message -> {}, ClusterTestBase.options().durableName("work").build()).close();
-ClusterTestBase.publish(session, "jobs", "1", "2");
-}
+    void shouldShowAnExposedChannelAndItsDurableAsAStreamAndAConsumer() throws Exception {
+        try (StanClients clients = new StanClients(cluster, "shop")) {
+            StreamingConnection session = clients.open("worker", follower);
+            session.subscribe(
+                            "jobs",
+                            "pool",
+                            message -> {},
+                            ClusterTestBase.options().durableName("work").build())
+                    .close();
+            ClusterTestBase.publish(session, "jobs", "1", "2");
+        }
 
-assertPrints("SHOP/\\S*jobs 2 \\d+ B 1 2 .* ago 1 limits jobs", "streams");
-String stream = follower.page("/api/consumers").at("/stream_consumers/0/stream").asText();
-assertPrints("is 2 messages behind; the oldest of them is .* This stream is the channel jobs", "explain", "SHOP/" + stream);
-}
+        assertPrints("SHOP/\\S*jobs 2 \\d+ B 1 2 .* ago 1 limits jobs", "streams");
+        String stream =
+                follower.page("/api/consumers").at("/stream_consumers/0/stream").asText();
+        assertPrints(
+                "is 2 messages behind; the oldest of them is .* This stream is the channel jobs",
+                "explain",
+                "SHOP/" + stream);
+    }
 
-@Test
+    @Test
     void shouldSayWhatWasMeant() throws IOException {
         js.createConsumer();
         assertThat(Shell.run(follower, "explain", "S", "c").err())

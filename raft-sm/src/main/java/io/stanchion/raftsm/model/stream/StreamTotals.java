@@ -7,8 +7,7 @@ import java.util.List;
 public record StreamTotals(long streams, long messages) {
     public static StreamTotals of(MachineState state) {
         List<Stream> own = state.streams().all().stream()
-                .filter(stream ->
-                        !stream.channel().equals(state.channel(stream.channel().name())))
+                .filter(stream -> stream.channel().isOfJetStream())
                 .toList();
         return new StreamTotals(
                 own.size(),

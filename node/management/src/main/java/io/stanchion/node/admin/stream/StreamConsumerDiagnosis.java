@@ -82,7 +82,7 @@ public final class StreamConsumerDiagnosis {
         diagnosis.explainClients();
         diagnosis.explainPending();
         diagnosis.explainExhausted();
-diagnosis.explainChannel();
+        diagnosis.explainChannel();
         return String.join(" ", diagnosis.sentences);
     }
 
@@ -224,13 +224,15 @@ diagnosis.explainChannel();
     }
 
     private void explainChannel() {
-String channel = consumer.stream().config().getChannel();
-if (!channel.isEmpty()) {
-say("This stream is the channel %s, so clients of NATS Streaming may use the consumer too; \"stanchion durables\" shows them.".formatted(channel));
-}
-}
+        String channel = consumer.stream().config().getChannel();
+        if (!channel.isEmpty()) {
+            say(
+                    "This stream is the channel %s, so clients of NATS Streaming may use the consumer too; \"stanchion durables\" shows them."
+                            .formatted(channel));
+        }
+    }
 
-private void suggestGet(long sequence) {
+    private void suggestGet(long sequence) {
         say("Look at it with \"nats stream get %s %d\".".formatted(streamArgument(), sequence));
     }
 
