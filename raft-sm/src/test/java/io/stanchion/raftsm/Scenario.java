@@ -5,6 +5,7 @@ import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.ChannelLimitsProto;
+import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.DeadLetterReply;
 import io.stanchion.proto.command.ImportReply;
 import io.stanchion.proto.command.LimitReply;
@@ -20,6 +21,7 @@ import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.ExhaustedMessage;
+import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.Channel;
@@ -52,6 +54,7 @@ import java.util.stream.Collectors;
  * wait 30s                                   moves the clock
  * term 2                                     a new leader, which has not taken over yet
  * show orders
+ * js pull orders alice:d 2                   see {@link JetStreamScript}
  * </pre>
  */
 final class Scenario {
@@ -72,6 +75,7 @@ final class Scenario {
     private ScriptedSink outlet = new ScriptedSink();
     private int deliveriesMax;
     private Dispatchers leader = newLeader();
+    private JetStreamScript jetStream = newJetStream();
 
     /** @param restoring the machine is thrown away and restored from the store after each line */
     Scenario(boolean restoring) {
@@ -83,6 +87,22 @@ final class Scenario {
     private Dispatchers newLeader() {
         return new Dispatchers(
                 term, () -> now, outlet, (channel, durable, group) -> channel.startsWith("dead.") ? 0 : deliveriesMax);
+    }
+
+    private JetStreamScript newJetStream() {
+        return new JetStreamScript(
+                () -> state,
+                leader,
+                term,
+                () -> now,
+                command -> {
+                    List<Effect> effects = new ArrayList<>();
+                    ReplyProto reply = apply(command, effects);
+                    effects.forEach(this::follow);
+                    effects.forEach(effect -> outlet.text.append(text(effect)));
+                    return reply;
+                },
+                outlet.text);
     }
 
     String play(String text) {
@@ -122,6 +142,10 @@ final class Scenario {
                 term = Long.parseLong(words[1]);
                 outlet = new ScriptedSink();
                 leader = newLeader();
+                jetStream = newJetStream();
+            }
+            case "js" -> {
+                return jetStream.run(List.of(words).subList(1, words.length)) + sent();
             }
             case "deliveries-max" -> {
                 deliveriesMax = Integer.parseInt(words[1]);
@@ -175,7 +199,10 @@ final class Scenario {
             long id = reply.getSubscribe().getSubscription();
             script.subscribed(id);
             if (!paused) {
-                effects.removeIf(effect -> effect instanceof Effect.MemberChanged);
+                // A JetStream member needs the subscription beside which it is added.
+                if (effects.stream().noneMatch(Effect.JetStreamMemberChanged.class::isInstance)) {
+                    effects.removeIf(effect -> effect instanceof Effect.MemberChanged);
+                }
                 apply(new StartDelivery(id, ""), effects);
             }
         }
@@ -201,7 +228,10 @@ final class Scenario {
             leader.onMessages(changed.channelId(), changed.firstStored(), changed.lastStored());
         } else if (effect instanceof Effect.ChannelDeleted deleted) {
             leader.onChannelDeleted(deleted.channelId());
+        } else if (effect instanceof Effect.MessagesDeleted deleted) {
+            new SkippedMessages(leader).onDeleted(deleted.channelId(), deleted.deleted());
         }
+        jetStream.follow(effect);
     }
 
     /** What the leader has sent. It also starts whom it should, and reports. */
@@ -213,11 +243,13 @@ final class Scenario {
             apply(new StartDelivery(subscription, ""), effects);
             effects.forEach(this::follow);
         }
+        jetStream.runUntilIdle();
         while (isReporting && !leader.dirtyConsumers().isEmpty()) {
             ReportProgressProto report = leader.dirtyConsumers().next();
             apply(new ReportProgress(report.getTerm(), report.getConsumersList()), new ArrayList<>());
             leader.onReported(report);
             deadLetter();
+            jetStream.runUntilIdle();
         }
         return outlet.take();
     }
@@ -245,13 +277,17 @@ final class Scenario {
     }
 
     private ReplyProto apply(Command command, List<Effect> effects) {
+        return apply(Commands.encode(command), effects);
+    }
+
+    private ReplyProto apply(CommandProto command, List<Effect> effects) {
         index++;
         Batch batch = Batch.newBuilder()
                 .setGateway("a")
                 .setIncarnation(1)
                 .setNumber(index)
                 .setTimeNanos(now)
-                .addCommands(Commands.encode(command).toBuilder().setLinkEpoch(linkEpoch))
+                .addCommands(command.toBuilder().setLinkEpoch(linkEpoch))
                 .build();
         linkEpoch = 0;
         String problem = BatchApplier.check(batch);
@@ -291,6 +327,11 @@ final class Scenario {
                         .append(range(d.last() + 1, d.prefetch().until()));
             }
             delivered = d.subscription();
+        }
+
+        @Override
+        public void deliverMatches(long consumer, Delivery d) {
+            text.append(" | look up sub=").append(d.subscription()).append(' ').append(d.span());
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.FlatJson;
@@ -51,6 +52,10 @@ final class ApiCall {
     private final @Nullable ReplyAddress replyTo;
     private final Login login;
     private final Permissions permissions;
+
+    /** Unlike {@link #permissions}, none for a client of another account. */
+    private final Permissions channelPermissions;
+
     private final long source;
     private final @Nullable LinkSender link;
     private final long linkEpoch;
@@ -71,6 +76,7 @@ final class ApiCall {
         this.replyTo = ReplyAddress.of(request);
         this.login = sender.login();
         this.permissions = SubjectAccess.permissionsOf(sender);
+        this.channelPermissions = sender.permissions();
         this.source = sender.source();
         this.link = Caller.linkOf(request);
         this.linkEpoch = link == null ? 0 : link.epoch();
@@ -140,6 +146,15 @@ final class ApiCall {
 
     Permissions permissions() {
         return permissions;
+    }
+
+    Permissions channelPermissions() {
+        return channelPermissions;
+    }
+
+    /** See {@link ChannelAccess#restrictedUser}. */
+    String restrictedUser(String consumer) {
+        return ChannelAccess.restrictedUser(login, channelPermissions, consumer);
     }
 
     long source() {

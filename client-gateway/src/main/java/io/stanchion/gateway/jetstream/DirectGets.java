@@ -2,10 +2,10 @@ package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.jetstream.config.Names;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.FlatJson;
 import io.stanchion.gateway.jetstream.json.Times;
@@ -50,14 +50,20 @@ final class DirectGets {
             return;
         }
         int dot = path.indexOf('.');
+        String stream = dot < 0 ? path : path.substring(0, dot);
+        Sender sender = Objects.requireNonNull(request.sender());
+        if (!context.channelAccess().mayRead(sender.permissions(), stream)) {
+            responses.sendStatus(replyTo, Responses.CHANNEL_NOT_PERMITTED);
+            return;
+        }
         try {
             MessageSelection selection = select(Headers.smallBodyOf(request), dot < 0 ? "" : path.substring(dot + 1));
             if (selection.isEmpty()) {
                 responses.sendStatus(replyTo, "408 Empty Request");
                 return;
             }
-            Charge charge = context.newCharge(Objects.requireNonNull(request.sender()));
-            Get get = new Get(dot < 0 ? path : path.substring(0, dot), selection, request.subject(), replyTo, charge);
+            Charge charge = context.newCharge(sender);
+            Get get = new Get(stream, selection, request.subject(), replyTo, charge);
             AckBatch.sendAll();
             context.resources().publishers().afterSilentPublishes(request, () -> ask(get));
         } catch (ApiException e) {
@@ -70,9 +76,12 @@ final class DirectGets {
         if (subject.isEmpty()) {
             return selection;
         }
-        ApiException.refuseIf(!selection.isEmpty() || !Names.isPattern(subject), JetStreamError.BAD_REQUEST);
+        ApiException.refuseIf(!selection.isEmpty(), JetStreamError.BAD_REQUEST);
         return new MessageSelection(
-                MessageQuery.newBuilder().setLastBySubject(subject).build(), selection.withHeaders());
+                MessageQuery.newBuilder()
+                        .setLastBySubject(MessageSelection.patternOf(subject))
+                        .build(),
+                selection.withHeaders());
     }
 
     private static String statusOf(ApiError error) {

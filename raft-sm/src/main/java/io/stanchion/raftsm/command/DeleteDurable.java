@@ -9,9 +9,7 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EffectCollector;
-import io.stanchion.raftsm.model.EndReason;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.Subscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +32,7 @@ public record DeleteDurable(String channel, ConsumerName name, long consumerId, 
             return DeleteChannel.refusal(users);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        for (Subscription member : List.copyOf(consumer.members())) {
-            state.subscriptions().end(member, EndReason.UNSUBSCRIBE, out);
-        }
+        state.subscriptions().delete(consumer, out);
         RemovalReply removed = RemovalReply.newBuilder().addAllClientIds(users).build();
         return Outcome.of(ReplyProto.newBuilder().setRemoval(removed).build(), out);
     }

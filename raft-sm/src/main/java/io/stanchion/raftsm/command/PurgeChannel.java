@@ -25,11 +25,11 @@ public record PurgeChannel(String channel, long last, long ageNanos, long channe
             return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        long firstBefore = known.first();
+        long countBefore = known.messages().count();
         long end = known.lastToPurge(last, ageNanos, out);
         known.purge(end, out);
         RemovalReply.Builder purged = RemovalReply.newBuilder()
-                .setMessages(known.first() - firstBefore)
+                .setMessages(countBefore - known.messages().count())
                 .setLast(end)
                 .setChannelId(known.id())
                 .setUnfinished(known.first() <= end);

@@ -11,11 +11,13 @@ import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.consumer.ConsumerRules;
 import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 import io.stanchion.raftsm.model.stream.Stream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +40,16 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
         }
         JetStreamMembers members = JetStreamMembers.of(state, stream);
         ConsumerRules rules = new ConsumerRules(stream, state.settings().jetStream(), members.all());
-        ConsumerConfig config = rules.withDefaults(proto.getConfig());
         JetStreamMember known = members.get(proto.getName());
-        if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
+        ConsumerConfig config = rules.withDefaults(wantedFor(known));
+        ConsumerName durable = SharedDurables.durableOf(stream, proto.getName());
+        if (known != null && SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
+            return refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
+        } else if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
             return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
+        error = error != null || durable == null ? error : SharedDurables.check(stream, config);
         if (error != null) {
             return refused(error);
         } else if (known != null && mayBeBound(known.config(), config)) {
@@ -57,18 +63,34 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
                 .setConfig(config)
                 .setRequester(proto.getRequester())
                 .setSource(proto.getSource())
+                .setUsed(durable != null)
+                .setConfigured(durable != null)
                 .build();
         Refusal noMemory = members.memoryRefusal(wanted);
         if (noMemory != null) {
             return Outcome.refused(noMemory);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        if (known == null) {
+        if (known == null && durable != null) {
+            SharedDurables.create(state, stream, durable, wanted, out);
+        } else if (known == null) {
             members.create(wanted, out);
         } else {
             members.update(known, wanted, out);
         }
         return Outcome.of(reply(ConsumerCommandReply.newBuilder().setCreated(known == null)), out);
+    }
+
+    /** A durable stays durable when an update leaves out the durable name, as some clients do. */
+    private ConsumerConfig wantedFor(@Nullable JetStreamMember known) {
+        ConsumerConfig config = proto.getConfig();
+        return known != null
+                        && proto.getAction() == PutConsumerProto.Action.UPDATE
+                        && config.getDurableName().isEmpty()
+                ? config.toBuilder()
+                        .setDurableName(known.config().getDurableName())
+                        .build()
+                : config;
     }
 
     /** nats-server compares before it fills in the default threshold of an ephemeral, so it never finds such a request equal. Clients rely on that. */

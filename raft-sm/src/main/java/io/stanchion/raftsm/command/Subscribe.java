@@ -20,6 +20,7 @@ import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.SubscriptionOptions;
 import io.stanchion.raftsm.model.Subscriptions;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,7 +136,7 @@ public record Subscribe(
         Subscription offline = consumer == null ? null : consumer.offlineMember();
         if (offline != null) {
             subscriptions.resume(offline, session, options, out);
-            return subscribed(offline, SubscribeReply.How.RESUMED, out);
+            return subscribed(offline, SubscribeReply.How.RESUMED, state, out);
         }
         if (subscriptions.isFull(opened)) {
             // With the effects: the channel may be new.
@@ -146,13 +147,16 @@ public record Subscribe(
                     out);
         }
         if (consumer != null) {
-            return subscribed(subscriptions.join(consumer, session, options, out), SubscribeReply.How.JOINED, out);
+            return subscribed(
+                    subscriptions.join(consumer, session, options, out), SubscribeReply.How.JOINED, state, out);
         }
         Consumer created = subscriptions.newConsumer(opened, name(), owner, start, options.maxInFlight(), out);
-        return subscribed(subscriptions.join(created, session, options, out), SubscribeReply.How.NEW, out);
+        return subscribed(subscriptions.join(created, session, options, out), SubscribeReply.How.NEW, state, out);
     }
 
-    private static Outcome subscribed(Subscription subscription, SubscribeReply.How how, EffectCollector out) {
+    private static Outcome subscribed(
+            Subscription subscription, SubscribeReply.How how, MachineState state, EffectCollector out) {
+        SharedDurables.share(state, subscription.consumer(), out);
         SubscribeReply reply = SubscribeReply.newBuilder()
                 .setSubscription(subscription.id())
                 .setHow(how)

@@ -8,6 +8,8 @@ import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.bridge.Bridge;
+import io.stanchion.raftsm.model.stream.ChannelStream;
 import io.stanchion.raftsm.model.stream.Stream;
 
 /** Replaces the configuration of a stream. The new limits also apply to the stored messages. */
@@ -18,8 +20,12 @@ public record UpdateStream(String account, StreamConfig config) implements Comma
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
         }
-        ApiError error =
-                state.streams().check(account, stream, config, state.settings().jetStream());
+        Bridge bridge = new Bridge(state);
+        ApiError error = bridge.check(account, stream, config);
+        error = error != null
+                ? error
+                : state.streams()
+                        .check(account, stream, config, state.settings().jetStream());
         if (error != null) {
             return StreamReplies.error(error);
         }
@@ -29,7 +35,11 @@ public record UpdateStream(String account, StreamConfig config) implements Comma
             return Outcome.refused(refusal);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        state.streams().update(stream, config, out);
+        if (stream instanceof ChannelStream channel) {
+            bridge.update(channel, config, out);
+        } else {
+            state.streams().update(stream, config, out);
+        }
         return StreamReplies.of(StreamReplies.describe(stream).build(), out);
     }
 }

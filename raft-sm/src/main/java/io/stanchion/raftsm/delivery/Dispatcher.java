@@ -9,13 +9,13 @@ import io.stanchion.raftsm.delivery.pending.RangeLimits;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.pending.UnreportedChanges;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * messages may have been delivered before.
  */
 final class Dispatcher {
-    private final long term;
+    final long term;
     private final LongSupplier logNanos;
     private final DeliverySink sink;
     private final long id;
@@ -42,6 +42,13 @@ final class Dispatcher {
 
     /** Of its {@link OnDemandMember}; null if it has none. */
     OnDemandMember.@Nullable Demand demand;
+
+    /** That member, if the consumer has subscriptions too. */
+    @Nullable
+    OnDemandMember shared;
+
+    /** As of the last subscription that has joined or resumed. */
+    ConsumerState state;
 
     /** If several members are equally suited, the first gets the next message and moves to the end. */
     private final List<Member> members = new ArrayList<>(1);
@@ -66,6 +73,7 @@ final class Dispatcher {
         this.sink = sink;
         this.channel = channel;
         this.id = state.id();
+        this.state = state;
         String durable = state.durableName();
         String queue = state.queueGroup();
         this.attempts = new DeliveryAttempts(term, sink, () -> limit.deliveriesMax(channel.name, durable, queue));
@@ -98,7 +106,9 @@ final class Dispatcher {
     /** Delivers the messages after the consumer's position to members with credit. Returns whether to report. */
     boolean deliverNew() {
         long before = lastSent;
-        boolean hasChanged = group != null && group.deliver();
+        boolean hasChanged = channel.deleted.ranges() > 0 && dropTrimmed(); // a prefetch buffer may have left one out
+        hasChanged |= shared != null && shared.handOver();
+        hasChanged |= group != null && group.deliver();
         long next = nextNew();
         long run = 0;
         while (next <= lastDeliverable() && rangeLimits.available() > 0) {
@@ -115,7 +125,7 @@ final class Dispatcher {
             lastSent = last;
             rotate(member);
             deliver(member, deliveredNow(member, next, last, next <= maybeDeliveredUntil() ? 1 : 0));
-            next = nextStored(last);
+            next = nextNew();
         }
         if (group != null && !isBlockedOnReservation()) {
             group.recallIfAnyIdle();
@@ -128,21 +138,18 @@ final class Dispatcher {
 
     /** The first stored message after the consumer's position. */
     long nextNew() {
-        return nextStored(lastSent);
+        return channel.nextStored(lastSent);
     }
 
     /** The last message that is both stored and reserved. A member on demand that is alone reserves consumer sequences instead. */
     long lastDeliverable() {
-        return demand != null && members.size() == 1 ? channel.last : Math.min(channel.last, reservation.last());
+        long last = channel.lastOfRun(nextNew());
+        return demand != null && members.size() == 1 ? last : Math.min(last, reservation.last());
     }
 
     /** Moves the consumer's position to this sequence. */
     void advance(long last) {
         lastSent = last;
-    }
-
-    private long nextStored(long sequence) {
-        return Math.max(sequence + 1, channel.first);
     }
 
     /** Returns the last sequence that can be delivered in one range with {@code first}. */
@@ -173,8 +180,13 @@ final class Dispatcher {
             group.recall(member); // a buffer counts only its own deliveries against the window
         }
         member.addPending(range, logNanos.getAsLong());
-        Prefetch limits = group != null ? null : prefetch.with(member, range);
-        sink.deliver(member.delivery(range.span(), range.redeliveries(), limits));
+        Prefetch limits = group != null || channel.isView() ? null : prefetch.with(member, range);
+        Delivery delivery = member.delivery(range.span(), range.redeliveries(), limits);
+        if (channel.isView()) {
+            sink.deliverMatches(id, delivery);
+        } else {
+            sink.deliver(delivery);
+        }
         sink.armTimer(member.id(), range.deadlineNanos());
     }
 
@@ -249,8 +261,8 @@ final class Dispatcher {
 
     /** Sends the pending messages that were never sent to this member, such as those of a member that has left. */
     void deliverUnsent(Member member) {
-        if (member.isStarted()) {
-            redeliverMatching(member, range -> range.term() == 0);
+        if (member.isStarted() && member.demand == null) {
+            OverdueMessages.redeliverMatching(member, range -> range.term() == 0);
         }
     }
 
@@ -289,7 +301,8 @@ final class Dispatcher {
         if (reassignmentTargets.isEmpty()) {
             // All remaining members end with the same session. The last of them may stay as the offline record of a
             // durable group.
-            Member last = Collections.max(members, Comparator.comparingLong(Member::id));
+            Member last = Collections.max(
+                    members, Comparator.comparingLong(member -> member.demand == null ? member.id() : 0));
             ranges.forEach(range -> addReassigned(last, range));
         } else {
             reassign(ranges, reassignmentTargets);
@@ -297,7 +310,7 @@ final class Dispatcher {
     }
 
     /** @param ranges not pending at any member at this moment */
-    private void reassign(List<PendingMessages.Range> ranges, ReassignmentTargets reassignmentTargets) {
+    void reassign(List<PendingMessages.Range> ranges, ReassignmentTargets reassignmentTargets) {
         reassignmentTargets.reassign(ranges, rangeLimits.runLengthOfReassigned(ranges), this::reassignTo);
     }
 
@@ -333,39 +346,6 @@ final class Dispatcher {
         deliver(member, range.redelivered(member.deadline(logNanos.getAsLong()), term));
     }
 
-    /** Redelivers the messages that may have been in flight when the member's connection was lost at {@code lostNanos}. */
-    void redeliverInFlight(Member member, long lostNanos) {
-        redeliverMatching(member, range -> range.term() == 0 || isInFlight(member, range, lostNanos));
-    }
-
-    /** Redelivers the messages that may have been in flight when an earlier leader was lost at {@code lostNanos}. */
-    void redeliverAfterFailover(Member member, long lostNanos) {
-        redeliverMatching(
-                member, range -> range.term() == 0 || (range.term() != term && isInFlight(member, range, lostNanos)));
-    }
-
-    private static boolean isInFlight(Member member, PendingMessages.Range range, long lostNanos) {
-        return range.deadlineNanos() - member.state.ackWaitNanos() >= lostNanos - PendingMessages.IN_FLIGHT_NANOS;
-    }
-
-    /** A queue group reassigns messages that were never sent to the member; the member keeps the others. */
-    private void redeliverMatching(Member member, Predicate<PendingMessages.Range> which) {
-        List<PendingMessages.Range> unsent = new ArrayList<>();
-        List<PendingMessages.Range> chosen =
-                member.pending.ranges().stream().filter(which).toList();
-        for (PendingMessages.Range range : attempts.countEnded(member, chosen)) {
-            member.pending.remove(range.first(), range.last());
-            if (range.term() == 0 && group != null) {
-                unsent.add(range);
-            } else {
-                redeliverWithinLimit(member, range);
-            }
-        }
-        if (!unsent.isEmpty()) {
-            reassign(unsent, new ReassignmentTargets(members, 0));
-        }
-    }
-
     void armTimer(Member member) {
         if (group != null) {
             group.armTimer(member);
@@ -385,7 +365,7 @@ final class Dispatcher {
     boolean dropTrimmed() {
         boolean isAny = false;
         for (Member member : members) {
-            isAny |= member.pending.dropBelow(channel.first);
+            isAny |= channel.dropDeleted(member.pending);
         }
         return isAny;
     }

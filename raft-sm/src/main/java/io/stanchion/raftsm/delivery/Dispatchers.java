@@ -6,6 +6,7 @@ import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -116,7 +117,7 @@ public final class Dispatchers {
 
     private void takeOver(Dispatcher consumer, Member member, long deliveredUntilNanos) {
         if (member.isStarted() && !member.pending.isEmpty()) {
-            consumer.redeliverAfterFailover(member, deliveredUntilNanos);
+            OverdueMessages.redeliverAfterFailover(member, deliveredUntilNanos);
             OverdueMessages.redeliver(member, logNanos.getAsLong());
             dirtyConsumers.add(consumer);
         }
@@ -144,6 +145,7 @@ public final class Dispatchers {
         }
         if (isResumed) {
             consumer.rangeLimits.charge.transfer(consumerState.owner());
+            consumer.state = consumerState;
             known.acks.begin(logNanos.getAsLong());
             known.startByNanos = logNanos.getAsLong() + START_WITHIN_NANOS;
         }
@@ -243,7 +245,7 @@ public final class Dispatchers {
     }
 
     Dispatcher consumer(ConsumerState state) {
-        ChannelRange channel = channels.computeIfAbsent(state.channelId(), id -> new ChannelRange(id, state.channel()));
+        ChannelRange channel = channels.computeIfAbsent(state.channelId(), id -> new ChannelRange(state));
         channel.advance(state.firstStored(), state.lastStored());
         return consumers.computeIfAbsent(state.id(), id -> {
             Dispatcher created =
@@ -361,7 +363,7 @@ public final class Dispatchers {
             Dispatcher consumer = member.consumer;
             consumer.dropTrimmed();
             consumer.abandonPrefetch(member);
-            consumer.redeliverInFlight(member, presentUntilNanos);
+            OverdueMessages.redeliverInFlight(member, presentUntilNanos);
             dirtyConsumers.add(consumer);
             deliverNew(consumer);
             armTimer(consumer, member);
@@ -418,7 +420,7 @@ public final class Dispatchers {
         withoutSubscriptions += more;
     }
 
-    private NavigableMap<Long, Dispatcher> consumersOf(long channelId) {
+    NavigableMap<Long, Dispatcher> consumersOf(long channelId) {
         ChannelRange channel = channels.get(channelId);
         return channelId == 0 ? consumers : channel == null ? Collections.emptyNavigableMap() : channel.consumers;
     }

@@ -8,6 +8,7 @@ import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect.ConsumerRestored;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +123,7 @@ public final class ChannelImport {
     /** Each client of this cluster gets an ack inbox, and the record of a durable keeps it. */
     private static boolean isUntouched(Consumer consumer) {
         Subscription offline = consumer.offlineMember();
-        return offline != null && offline.ackInbox().isEmpty();
+        return offline != null && offline.ackInbox().isEmpty() && !consumer.isUsedByJetStream();
     }
 
     /**
@@ -160,6 +161,7 @@ public final class ChannelImport {
         if (out.isDelivering()) {
             out.add(new ConsumerRestored(restored.snapshot()));
         }
+        SharedDurables.share(state, restored, out);
     }
 
     private void addPending(Subscription offline, SequenceRanges pending, long sent) {

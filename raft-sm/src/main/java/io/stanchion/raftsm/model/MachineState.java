@@ -13,6 +13,7 @@ import io.stanchion.raftsm.effect.Effect.ChannelCreated;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
+import io.stanchion.raftsm.model.bridge.Bridge;
 import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
@@ -233,7 +234,7 @@ public final class MachineState {
     }
 
     /** The limits of a channel, without those that an administrator has set for this one channel. */
-    private ChannelLimits limitsOf(String channel) {
+    public ChannelLimits limitsOf(String channel) {
         return header.patternLimits.over(header.settings, channel);
     }
 
@@ -361,9 +362,16 @@ public final class MachineState {
      */
     public @Nullable Refusal channelRefusal(String name, Owner creator) {
         Refusal refusal = channels.refusal(name, header.settings);
+        refusal = refusal != null ? refusal : new Bridge(this).refusal(name);
         return refusal != null || channels.byName(name) != null
                 ? refusal
                 : budget().refusal(creator, MemoryCost.ofChannel(name, creator.user()));
+    }
+
+    /** As {@link #channelRefusal}, for an import or a dead letter, which a view cannot take. */
+    public @Nullable Refusal refusalToStore(String name, Owner creator) {
+        Refusal refusal = channelRefusal(name, creator);
+        return refusal != null ? refusal : new Bridge(this).refusalToStore(name);
     }
 
     /** Finds or creates a channel that is not refused. */
@@ -377,6 +385,7 @@ public final class MachineState {
         created.touch(out.activeNanos());
         channels.add(created);
         out.add(new ChannelCreated(name));
+        new Bridge(this).onCreated(created, out);
         inactivityTimers.arm(created, out);
         return created;
     }
@@ -396,12 +405,15 @@ public final class MachineState {
 
     /** Deletes a channel with its messages and subscriptions. */
     public void deleteChannel(Channel channel, EffectCollector out) {
+        new Bridge(this).hide(channel, out);
         delete(channel);
         channels.remove(channel);
         out.add(new ChannelDeleted(channel.name(), channel.id()));
     }
 
+    /** Deletes a stream that is no channel of NATS Streaming, with its views. */
     public void deleteStream(Stream stream, EffectCollector out) {
+        List.copyOf(stream.channel().views()).forEach(view -> deleteChannel(view, out));
         stream.consumers().onDeleted(out);
         delete(stream.channel());
         streams.remove(stream);

@@ -26,11 +26,11 @@ public record StartPosition(int position, long sequence, long timeDelta) {
     /** The sequence after which delivery begins. */
     long lastSent(Channel channel, long nowNanos) {
         return switch (position) {
-            case NEW_ONLY -> channel.last();
-            case LAST_RECEIVED -> Math.max(0, channel.last() - 1);
+            case NEW_ONLY -> channel.source().last();
+            case LAST_RECEIVED -> Math.max(0, channel.lastStored() - 1);
             case AT_TIME -> channel.firstSince(sinceNanos(nowNanos)) - 1;
-            case AT_SEQUENCE -> behindSequence(channel);
-            case FIRST -> channel.first() - 1;
+            case AT_SEQUENCE -> behindSequence(channel.source());
+            case FIRST -> channel.source().first() - 1;
             default -> throw new IllegalStateException("start position " + position);
         };
     }

@@ -4,6 +4,7 @@ import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.pending.DeliveryReservation;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.consumer.JetStreamMember;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import java.util.Collection;
 import java.util.List;
@@ -139,8 +140,10 @@ public final class Subscriptions {
         byAckInbox.remove(subscription.ackInbox(), subscription); // an offline one may have had it before another
         Consumer consumer = subscription.consumer();
         boolean isLast = consumer.isLast(subscription);
-        boolean keep = isLast && consumer.isDurable() && why != EndReason.UNSUBSCRIBE;
-        if (!isLast) {
+        boolean keep = isLast && consumer.outlives(why);
+        if (isLast && !keep) {
+            JetStreamMembers.leave(consumer, out);
+        } else if (!isLast) {
             consumer.leave(subscription);
             reassignmentTarget(consumer, why == EndReason.SESSION_END ? subscription.session() : null)
                     .addReassigned(subscription.pending().takeAll());
@@ -167,6 +170,12 @@ public final class Subscriptions {
             channel.remove(consumer);
             consumer.delete();
         }
+    }
+
+    /** Deletes a consumer of NATS Streaming, and ends all its subscriptions. */
+    public void delete(Consumer consumer, EffectCollector out) {
+        JetStreamMembers.leave(consumer, out);
+        List.copyOf(consumer.members()).forEach(member -> end(member, EndReason.UNSUBSCRIBE, out));
     }
 
     /** The first member that stays, or else the last to leave. So the end of a session moves each pending range once. */

@@ -2,9 +2,11 @@ package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeRecord;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.Changes.Trim;
 import io.stanchion.raftsm.model.row.RunIndex;
+import io.stanchion.raftsm.model.row.RunIndex.Run;
 import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import io.stanchion.raftsm.store.codec.RunValue;
@@ -69,6 +71,14 @@ public final class RunStore implements RunIndex, MessageReader {
     /** Marks a channel whose runs may be deleted or rewritten after its first message. Then a missing run is no sign of corruption. */
     void allowHoles(long channelId) {
         channels.computeIfAbsent(channelId, id -> new StoredChannel(1, 0)).allowHoles();
+    }
+
+    /** Hides the single messages that a channel has deleted. */
+    void hide(long channelId, SequenceRanges deleted) {
+        StoredChannel channel = channels.get(channelId);
+        if (channel != null) {
+            channel.hide(deleted);
+        }
     }
 
     /** Hides all messages below the new first sequence. */
@@ -246,8 +256,9 @@ public final class RunStore implements RunIndex, MessageReader {
         StoredChannel channel = channels.get(channelId);
         long next = first;
         while (channel != null) {
-            next = Math.max(next, channel.first());
-            long end = Math.min(last, channel.last());
+            SequenceRanges hidden = channel.hidden();
+            next = hidden.nextAbsent(Math.max(next, channel.first()));
+            long end = Math.min(Math.min(last, channel.last()), hidden.nextPresent(next) - 1);
             if (next > end) {
                 return;
             }
@@ -260,7 +271,7 @@ public final class RunStore implements RunIndex, MessageReader {
                 } else if (!isHole(run)) {
                     RunValue.forEach(run, next, end, withoutRemoved(sink));
                 }
-                next = Math.max(next, StoredChannel.lastOf(run) + 1);
+                next = Math.max(next, Math.min(end, StoredChannel.lastOf(run)) + 1);
             }
         }
     }
@@ -287,7 +298,10 @@ public final class RunStore implements RunIndex, MessageReader {
         }
         List<ByteString> parts = new ArrayList<>(List.of(large.prefix()));
         if (readData(large, parts::add)) {
-            sink.onMessage(run.first(), run.timestampNanos(), ByteString.copyFrom(parts));
+            sink.onMessage(
+                    run.first(),
+                    run.timestampNanos(),
+                    ByteString.copyFrom(parts).concat(large.suffix()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.List;
@@ -36,6 +37,9 @@ final class StoredChannel {
     /** Whether runs may be missing or rewritten, as in a stream. Set before the first one is. */
     private volatile boolean mayHaveHoles;
 
+    /** Messages that are still in their runs, and must not be read. */
+    private volatile SequenceRanges hidden = SequenceRanges.EMPTY;
+
     StoredChannel(long first, long last) {
         this.first = first;
         this.last = last;
@@ -48,6 +52,14 @@ final class StoredChannel {
 
     long last() {
         return last;
+    }
+
+    SequenceRanges hidden() {
+        return hidden;
+    }
+
+    void hide(SequenceRanges deleted) {
+        hidden = deleted;
     }
 
     boolean mayHaveHoles() {

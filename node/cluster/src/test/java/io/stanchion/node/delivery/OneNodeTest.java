@@ -18,6 +18,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.AckSink;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.stan.SessionView;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanService;
@@ -120,6 +121,7 @@ class OneNodeTest {
                                 sessions,
                                 inbox -> null,
                                 channel -> List.of(),
+                                ExposedChannels.NONE,
                                 () -> true),
                         new StanCounters())
                 .start();

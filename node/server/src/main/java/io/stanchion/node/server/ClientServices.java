@@ -11,6 +11,7 @@ import io.stanchion.gateway.external.ExternalNats;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WarmUp;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
@@ -277,6 +278,10 @@ final class ClientServices {
                 new ReplicaSessions(replica.machine()),
                 names,
                 channel -> deadLetters.originsOf(channel),
+                jetStream == null
+                        ? ExposedChannels.NONE
+                        : jetStream.exposedIn(
+                                account.isEmpty() ? config.accounts().streaming() : account),
                 allNodesInTouch);
         return factory.create(subjects, ports, counters);
     }

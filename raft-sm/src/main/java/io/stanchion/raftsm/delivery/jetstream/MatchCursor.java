@@ -133,6 +133,9 @@ final class MatchCursor {
 
     /** Catches up with the consumer's position. */
     void follow() {
+        if (scan != null && !isCounted && member.isShared()) {
+            return; // otherwise busy subscribers would make each scan obsolete
+        }
         long moved = member.position();
         if (moved > Math.max(position, scannedUntil) && moved >= member.firstStored()) {
             forget(); // messages were passed that this cursor has not seen

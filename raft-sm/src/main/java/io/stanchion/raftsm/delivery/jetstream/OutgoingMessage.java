@@ -28,6 +28,7 @@ public final class OutgoingMessage {
     private static final int ONE_TENTH_SHIFT = 35;
 
     private final String stream;
+    private final ByteString channel;
     private final int prefixLength;
     private final byte[] ackSubject;
     private int ackSubjectLength;
@@ -42,7 +43,9 @@ public final class OutgoingMessage {
     private ByteString data = ByteString.EMPTY;
     private @Nullable LargeRecord large;
 
-    OutgoingMessage(String stream, String consumer) {
+    /** @param channel the subject of a message that has none */
+    OutgoingMessage(String stream, String channel, String consumer) {
+        this.channel = ByteString.copyFromUtf8(channel);
         byte[] prefix = ("$JS.ACK." + stream + "." + consumer).getBytes(StandardCharsets.UTF_8);
         this.stream = stream;
         prefixLength = prefix.length;
@@ -56,7 +59,7 @@ public final class OutgoingMessage {
             time = Long.toString(timestampNanos).getBytes(StandardCharsets.US_ASCII);
         }
         StreamRecords.Fields parsed = StreamRecords.parse(record);
-        subject = parsed.subject();
+        subject = parsed.subject().isEmpty() ? channel : parsed.subject();
         headers = parsed.headers();
         data = parsed.data();
         large = largeRecord;

@@ -10,6 +10,8 @@ import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.pending.Span;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +87,16 @@ final class Redeliveries {
     Range firstDue() {
         Range first = member.index().firstDueAfter(DUE - 1);
         return first != null && first.deadlineNanos() == DUE ? first : null;
+    }
+
+    /** Removes and returns all due ranges. */
+    List<Range> takeDue() {
+        List<Range> due = new ArrayList<>(0);
+        for (Range range = firstDue(); range != null; range = firstDue()) {
+            pending.remove(range.first(), range.last());
+            due.add(range);
+        }
+        return due;
     }
 
     /** When the next range becomes due; {@code Long.MAX_VALUE} if all are due already. */

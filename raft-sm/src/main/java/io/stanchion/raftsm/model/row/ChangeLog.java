@@ -1,10 +1,14 @@
 package io.stanchion.raftsm.model.row;
 
 import io.stanchion.raftsm.budget.MemoryBudget;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.index.Index;
 import io.stanchion.raftsm.model.index.IndexStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +26,7 @@ public final class ChangeLog {
     private final List<Changes.PutRun> chunks = new ArrayList<>();
 
     private final Index index;
+    private final TreeMap<Long, SequenceRanges> deleted = new TreeMap<>();
     private Consumer<StoredRow> observer = row -> {};
 
     public ChangeLog(IndexStore store) {
@@ -53,6 +58,18 @@ public final class ChangeLog {
 
     void list(Changes.PutRun chunk) {
         chunks.add(chunk);
+    }
+
+    void listDeleted(long channelId, SequenceRanges all) {
+        deleted.put(channelId, all);
+    }
+
+    /** Passes on the ID and {@link ChannelMessages#deleted} of each channel that has deleted a message since the last call. */
+    public void drainDeleted(BiConsumer<Long, SequenceRanges> store) {
+        while (!deleted.isEmpty()) {
+            Map.Entry<Long, SequenceRanges> next = deleted.pollFirstEntry();
+            store.accept(next.getKey(), next.getValue());
+        }
     }
 
     void list(StoredRow row) {

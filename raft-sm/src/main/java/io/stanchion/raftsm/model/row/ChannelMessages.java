@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.ChannelRecord;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.List;
 
@@ -31,6 +32,8 @@ public final class ChannelMessages {
     private long firstTimestampNanos = UNKNOWN;
 
     private long firstDrained = 1;
+    private SequenceRanges deleted = SequenceRanges.EMPTY;
+    private long deletedCount;
 
     public ChannelMessages(StoredRow row, long channelId, ChannelRuns runs, StoreTotals totals) {
         this.row = row;
@@ -46,7 +49,9 @@ public final class ChannelMessages {
         lastTimestampNanos = stored.getLastTimestampNanos();
         chain = stored.getChain();
         firstDrained = first;
-        totals.add(last - first + 1, bytes);
+        deleted = SequenceRanges.fromPairs(stored.getDeletedList());
+        deletedCount = deleted.size();
+        totals.add(count(), bytes);
     }
 
     public ChannelRecord.Builder toRecord() {
@@ -54,6 +59,7 @@ public final class ChannelMessages {
                 .setFirstSequence(first)
                 .setLastSequence(last)
                 .setBytes(bytes)
+                .addAllDeleted(deleted.toPairs())
                 .setLastTimestampNanos(lastTimestampNanos)
                 .setChain(chain);
     }
@@ -64,6 +70,34 @@ public final class ChannelMessages {
 
     public long last() {
         return last;
+    }
+
+    /** The number of stored messages. */
+    public long count() {
+        return last - first + 1 - deletedCount;
+    }
+
+    /** The messages from {@link #first} on that JetStream has deleted one by one. Their bytes count until they are trimmed. */
+    public SequenceRanges deleted() {
+        return deleted;
+    }
+
+    /** The first of the newest {@code count} messages; before {@link #first} if there are fewer. */
+    public long firstOfNewest(long count) {
+        long sequence = last - count + 1;
+        for (int i = deleted.ranges() - 1; i >= 0 && deleted.last(i) >= sequence; i--) {
+            sequence -= deleted.last(i) - deleted.first(i) + 1;
+        }
+        return sequence;
+    }
+
+    /** Deletes a stored message after the first one. */
+    public void delete(long sequence) {
+        deleted = deleted.with(sequence);
+        deletedCount++;
+        totals.add(-1, 0);
+        runs.onDeleted(deleted);
+        row.changed();
     }
 
     public long bytes() {
@@ -108,7 +142,7 @@ public final class ChannelMessages {
 
     /** Deletes all messages, as part of deleting the channel. */
     public void clear() {
-        totals.add(first - last - 1, -bytes);
+        totals.add(-count(), -bytes);
         runs.onTrimmed(last + 1);
     }
 
@@ -132,14 +166,18 @@ public final class ChannelMessages {
      */
     public int dropBelow(long keepFrom, int runsMax) {
         int left = runsMax;
-        while (first < keepFrom && first <= last && left > 0) {
+        long end = deleted.nextAbsent(keepFrom);
+        while (first < end && first <= last && left > 0) {
             left--;
             Run run = runs.runContaining(first);
-            long next = Math.min(keepFrom, run.last() + 1);
+            long next = Math.min(end, run.last() + 1);
+            long countBefore = count();
             long dropped = run.bytesBefore(next) - run.bytesBefore(first);
             bytes -= dropped;
-            totals.add(first - next, -dropped);
             first = next;
+            deleted = deleted.from(first);
+            deletedCount = deleted.size();
+            totals.add(count() - countBefore, -dropped);
             firstTimestampNanos = next <= run.last() ? run.timestampNanos() : UNKNOWN;
             runs.onTrimmed(first);
             row.changed();

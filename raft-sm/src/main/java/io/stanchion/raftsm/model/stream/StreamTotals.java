@@ -1,12 +1,16 @@
 package io.stanchion.raftsm.model.stream;
 
-/** How much the streams of JetStream hold, for operators. */
+import io.stanchion.raftsm.model.MachineState;
+import java.util.List;
+
+/** How much the streams of JetStream hold, for operators. A channel of NATS Streaming that is a stream too does not count. */
 public record StreamTotals(long streams, long messages) {
-    public static StreamTotals of(Streams streams) {
+    public static StreamTotals of(MachineState state) {
+        List<Stream> own = state.streams().all().stream()
+                .filter(stream -> stream.channel().isOfJetStream())
+                .toList();
         return new StreamTotals(
-                streams.all().size(),
-                streams.all().stream()
-                        .mapToLong(stream -> stream.content().messages())
-                        .sum());
+                own.size(),
+                own.stream().mapToLong(stream -> stream.content().messages()).sum());
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model.view;
 
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
@@ -7,6 +8,8 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.stream.Work;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -114,14 +117,18 @@ public final class StateQueries {
         return found;
     }
 
+    /** A view has the bounds of its stream. */
     private static ChannelStatus status(Channel channel) {
+        Stream viewed = channel.isView() ? channel.source().stream() : null;
         return new ChannelStatus(
                 channel.id(),
                 channel.name(),
-                channel.last() - channel.first() + 1,
+                viewed == null
+                        ? channel.messages().count()
+                        : viewed.content().count(SubjectFilter.literal(channel.subject()), 0, Work.unlimited()),
                 channel.bytes(),
-                channel.first(),
-                channel.last(),
+                channel.source().first(),
+                channel.source().last(),
                 channel.lastTimestampNanos(),
                 channel.subscriptions().size(),
                 channel.limits(),

@@ -217,6 +217,11 @@ public final class StreamReader {
         }
     }
 
+    private ByteString subjectOfChannel(long id) {
+        return Objects.requireNonNullElse(
+                query(() -> state.streams().byId(id), stream -> stream.channel().subject()), ByteString.EMPTY);
+    }
+
     private @Nullable StoredMessage load(long id, long wanted) {
         List<StoredMessage> found = new ArrayList<>(1);
         messages.read(id, wanted, wanted, (sequence, timestampNanos, record) -> {
@@ -224,7 +229,7 @@ public final class StreamReader {
             found.add(StoredMessage.newBuilder()
                     .setSequence(sequence)
                     .setTimeNanos(timestampNanos)
-                    .setSubject(fields.subject())
+                    .setSubject(fields.subject().isEmpty() ? subjectOfChannel(id) : fields.subject())
                     .setHeaders(fields.headers())
                     .setData(fields.data())
                     .build());

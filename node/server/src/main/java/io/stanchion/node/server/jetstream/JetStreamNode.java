@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.StreamTraffic;
 import io.stanchion.node.calls.CallForwarder;
@@ -12,12 +13,14 @@ import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.jetstream.JetStreamPorts;
 import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.proto.bridge.Exposure;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.raftsm.model.ReplicaEvent;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
@@ -58,6 +61,8 @@ public final class JetStreamNode implements AutoCloseable {
     /** The source of {@link #inForce}. Owned by the timer thread. */
     private ReplicatedSettings replicated = ReplicatedSettings.NONE;
 
+    private volatile Exposure exposure = JetStreamLimits.OFF.exposure();
+
     /** Builds all components without starting them. */
     public JetStreamNode(NodeConfig config, JetStreamParts parts) {
         this.parts = parts;
@@ -91,7 +96,13 @@ public final class JetStreamNode implements AutoCloseable {
                 parts.calls().timers(),
                 () -> inForce,
                 group::describe,
+                exposedIn(account.name()),
                 resources));
+    }
+
+    /** @param account its name in JetStream, also for the home account of NATS Streaming */
+    public ExposedChannels exposedIn(String account) {
+        return new CatalogExposure(account, catalog, () -> exposure);
     }
 
     /** Sends an advisory to the subscribers in an account. */
@@ -149,6 +160,7 @@ public final class JetStreamNode implements AutoCloseable {
                     "JetStream is not served any more, because it is off on the leader; give all nodes the same settings");
         }
         inForce = settings;
+        exposure = replicated.jetStream().exposure();
         catalog.serve(settings.getEnabled());
     }
 

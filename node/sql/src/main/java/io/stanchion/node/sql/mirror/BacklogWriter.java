@@ -74,6 +74,7 @@ final class BacklogWriter {
         return stored != null
                 && stored.first == channel.first()
                 && stored.last == channel.last()
+                && stored.deleted.equals(channel.deleted())
                 && channel.ownLimits().equals(stored.ownLimits)
                 && channel.consumers().isEmpty();
     }

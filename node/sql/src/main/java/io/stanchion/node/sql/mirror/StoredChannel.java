@@ -2,6 +2,7 @@ package io.stanchion.node.sql.mirror;
 
 import io.stanchion.node.sql.row.ChannelRow;
 import io.stanchion.proto.command.OwnLimitsProto;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,12 @@ final class StoredChannel {
     final String name;
     long first;
     long last;
+
+    /** The single messages that were deleted through this connection. */
+    SequenceRanges deleted = SequenceRanges.EMPTY;
+
+    /** The empty message that stands for a deleted last one; 0 if there is none. */
+    long placeholder;
 
     /** Of the last message at the time of the scan; 0 if there was none. */
     long scannedTimestampNanos;
