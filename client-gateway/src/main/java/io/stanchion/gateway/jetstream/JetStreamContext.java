@@ -5,6 +5,8 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.jetstream.config.ChannelAccess;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.proto.Login;
@@ -26,7 +28,12 @@ public record JetStreamContext(
         Timers timers,
         Supplier<JetStreamSettings> settings,
         Supplier<ClusterInfo> cluster,
+        ExposedChannels exposed,
         JetStreamResources resources) {
+
+    ChannelAccess channelAccess() {
+        return new ChannelAccess(router, exposed);
+    }
 
     LeaderRequest.Builder newRequest(Login login) {
         return LeaderRequest.newBuilder().setAccount(account).setUser(login.user());

@@ -9,6 +9,7 @@ import io.stanchion.gateway.jetstream.json.Paging;
 import io.stanchion.gateway.jetstream.json.StreamConfigJson;
 import io.stanchion.gateway.jetstream.json.StreamInfoJson;
 import io.stanchion.gateway.jetstream.json.Success;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ListQuery;
@@ -33,6 +34,9 @@ final class StreamApi {
 
     static void create(ApiCall call) throws ApiException {
         StreamConfig config = rules(call).forCreate(call.stream(), StreamConfigJson.read(call.body()));
+        ApiException.refuseIf(
+                !call.context().service().channelAccess().mayCreate(call.channelPermissions(), config),
+                JetStreamError.CHANNEL_NOT_PERMITTED);
         call.append(
                 StreamCommand.newBuilder().setCreate(config),
                 reply -> call.afterCatalogUpdate(updated -> {
@@ -81,7 +85,7 @@ final class StreamApi {
     /** As in nats-server, a single node reports no cluster in these replies. */
     private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
         StreamInfo info = StreamInfo.newBuilder()
-                .setConfig(config)
+                .setConfig(config.toBuilder().mergeFrom(reply.getLimits()))
                 .setCreatedNanos(reply.getCreatedNanos())
                 .setState(reply.getState())
                 .build();

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Requests;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.service.AckSink;
+import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.logging.SubscriptionNames;
 import java.util.function.BooleanSupplier;
@@ -24,10 +25,12 @@ public record StanContext(
         SessionView sessions,
         SubscriptionNames names,
         DeadLetterOrigins deadLetters,
+        ExposedChannels exposed,
         BooleanSupplier allNodesConnected) {
     /** A copy with another log. */
     public StanContext with(ReplicatedLog other) {
-        return new StanContext(bus, requests, timers, other, acks, sessions, names, deadLetters, allNodesConnected);
+        return new StanContext(
+                bus, requests, timers, other, acks, sessions, names, deadLetters, exposed, allNodesConnected);
     }
 
     /**
@@ -45,6 +48,7 @@ public record StanContext(
                 new AccountSessions(account, sessions),
                 names,
                 deadLetters,
+                exposed,
                 allNodesConnected);
     }
 }

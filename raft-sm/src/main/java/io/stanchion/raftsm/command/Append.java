@@ -15,10 +15,14 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.bridge.Bridge;
 import io.stanchion.raftsm.model.producer.LinkAssignments;
 import io.stanchion.raftsm.model.producer.PublishFence;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +78,8 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
         int index = 0;
         for (Publisher publisher : publishers) {
             ClientSession session = publisher.session(state);
-            Refusal why = checkPublisher(publisher, session, target != null, state, context.timeNanos());
+            Refusal why =
+                    checkPublisher(publisher, session, target != null && !target.isView(), state, context.timeNanos());
             if (why == null && target == null) {
                 target = state.openChannel(channel, creator(session), context.index(), out);
             }
@@ -86,9 +91,14 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
             index += publisher.count();
         }
         if (target != null && stored > 0) {
-            target.append(stored, stored == index ? records : without(refused), out);
+            ByteString accepted = stored == index ? records : without(refused);
+            if (target.isView()) {
+                addRefusals(refused, index, new Bridge(state).append(target, stored, accepted, out));
+            } else {
+                target.append(stored, accepted, out);
+            }
         }
-        return stored == index
+        return refused.getRefusedCount() == 0
                 ? Outcome.of(out)
                 : Outcome.of(ReplyProto.newBuilder().setAppend(refused).build(), out);
     }
@@ -105,18 +115,14 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
 
     /** Returns why the messages of a publisher are refused, or null. The fence comes last, so that only a stored message moves it. */
     private @Nullable Refusal checkPublisher(
-            Publisher publisher,
-            @Nullable ClientSession session,
-            boolean channelExists,
-            MachineState state,
-            long nowNanos) {
+            Publisher publisher, @Nullable ClientSession session, boolean isOpen, MachineState state, long nowNanos) {
         if (!state.linkAssignments().admits(publisher.linkEpoch())) {
             return LINK_REASSIGNED; // first, because any other refusal would be sent to the client
         }
         if (session == null && !publisher.isAdmin()) {
             return UNKNOWN_PUBLISHER;
         }
-        Refusal ofChannel = channelExists ? null : state.channelRefusal(channel, creator(session));
+        Refusal ofChannel = isOpen ? null : state.channelRefusal(channel, creator(session));
         if (ofChannel != null || session == null) {
             return ofChannel;
         }
@@ -130,6 +136,21 @@ public record Append(String channel, List<Publisher> publishers, ByteString reco
     private static void refuse(AppendReply.Builder refused, int first, int count, Refusal why) {
         for (int i = first; i < first + count; i++) {
             refused.addRefused(RefusedRecord.newBuilder().setIndex(i).setRefusal(why));
+        }
+    }
+
+    /** @param ofStream by the index among the records that were not refused before */
+    private static void addRefusals(AppendReply.Builder refused, int count, SortedMap<Integer, Refusal> ofStream) {
+        Deque<RefusedRecord> earlier = new ArrayDeque<>(refused.getRefusedList());
+        refused.clearRefused();
+        int passed = 0;
+        for (int i = 0; i < count; i++) {
+            Refusal why = !earlier.isEmpty() && earlier.element().getIndex() == i
+                    ? earlier.remove().getRefusal()
+                    : ofStream.get(passed++);
+            if (why != null) {
+                refuse(refused, i, 1, why);
+            }
         }
     }
 

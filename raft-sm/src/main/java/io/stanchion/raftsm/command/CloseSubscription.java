@@ -48,7 +48,7 @@ public record CloseSubscription(String clientId, String channel, String inbox, E
         CloseSubscriptionReply.How how = CloseSubscriptionReply.How.REMOVED;
         if (consumer.members().size() > 1) {
             how = CloseSubscriptionReply.How.LEFT;
-        } else if (consumer.isDurable() && reason != EndReason.UNSUBSCRIBE) {
+        } else if (consumer.outlives(reason)) {
             how = CloseSubscriptionReply.How.SUSPENDED;
         }
         return CloseSubscriptionReply.newBuilder()

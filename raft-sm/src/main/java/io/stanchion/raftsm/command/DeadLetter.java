@@ -74,7 +74,7 @@ public record DeadLetter(long term, List<Letter> letters) implements Command {
         }
         if (!letter.channel.isEmpty()) {
             Owner creator = Owner.adminOf(letter.channel);
-            Refusal refusal = state.channelRefusal(letter.channel, creator);
+            Refusal refusal = state.refusalToStore(letter.channel, creator);
             if (refusal == null && data != null) {
                 refusal = state.budget()
                         .refusal(

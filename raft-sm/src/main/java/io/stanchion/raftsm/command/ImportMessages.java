@@ -56,7 +56,7 @@ public record ImportMessages(
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Owner creator = Owner.adminOf(channel);
-        Refusal refusal = state.channelRefusal(channel, creator);
+        Refusal refusal = state.refusalToStore(channel, creator);
         if (refusal != null) {
             return Outcome.refused(refusal);
         }

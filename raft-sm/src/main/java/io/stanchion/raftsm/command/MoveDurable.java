@@ -53,13 +53,14 @@ public record MoveDurable(
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         known.enforce(out); // so that the position skips expired messages
-        long formerSequence = Math.max(consumer.deliveredUntil() + 1, known.first());
+        long formerSequence =
+                Math.max(consumer.deliveredUntil() + 1, known.source().first());
         StartPosition start = new StartPosition(position, sequence, context.timeNanos() - timeNanos);
         Consumer moved = new ConsumerSeek(state, out).seek(consumer, start);
         MoveReply reply = MoveReply.newBuilder()
                 .setNextSequence(moved.lastSent() + 1)
                 .setFormerSequence(formerSequence)
-                .setMessages(known.last() - moved.lastSent())
+                .setMessages(known.source().last() - moved.lastSent())
                 .addAllClientIds(DeleteChannel.onlineClients(moved.members()))
                 .build();
         return Outcome.of(ReplyProto.newBuilder().setMove(reply).build(), out);

@@ -11,11 +11,13 @@ import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.consumer.ConsumerRules;
 import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 import io.stanchion.raftsm.model.stream.Stream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +42,14 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
         ConsumerRules rules = new ConsumerRules(stream, state.settings().jetStream(), members.all());
         JetStreamMember known = members.get(proto.getName());
         ConsumerConfig config = rules.withDefaults(wantedFor(known));
-        if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
+        ConsumerName durable = SharedDurables.durableOf(stream, proto.getName());
+        if (known != null && SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
+            return refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
+        } else if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral()) {
             return new Outcome(reply(ConsumerCommandReply.newBuilder()), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
+        error = error != null || durable == null ? error : SharedDurables.check(stream, config);
         if (error != null) {
             return refused(error);
         } else if (known != null && mayBeBound(known.config(), config)) {
@@ -57,13 +63,17 @@ public record PutConsumer(PutConsumerProto proto) implements Command {
                 .setConfig(config)
                 .setRequester(proto.getRequester())
                 .setSource(proto.getSource())
+                .setUsed(durable != null)
+                .setConfigured(durable != null)
                 .build();
         Refusal noMemory = members.memoryRefusal(wanted);
         if (noMemory != null) {
             return Outcome.refused(noMemory);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        if (known == null) {
+        if (known == null && durable != null) {
+            SharedDurables.create(state, stream, durable, wanted, out);
+        } else if (known == null) {
             members.create(wanted, out);
         } else {
             members.update(known, wanted, out);

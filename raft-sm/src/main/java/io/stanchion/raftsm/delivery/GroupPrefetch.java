@@ -48,7 +48,7 @@ final class GroupPrefetch {
     boolean deliver() {
         consumer.members().forEach(this::expire);
         long unassignedBefore = unassigned.size();
-        unassigned.dropBelow(consumer.channel().first);
+        consumer.channel().dropDeleted(unassigned);
         deliverUnassigned();
         boolean isAny = unassigned.size() < unassignedBefore;
         if (toRefill != null) {
@@ -116,7 +116,7 @@ final class GroupPrefetch {
         boolean isFast = (logNanos.getAsLong() - by.acks.idleSinceNanos()) / done.size() < FAST_ACK_NANOS;
         boolean isEligible =
                 by.isStarted() && !by.hasFailedHeartbeat() && by.state.maxInFlight() <= PrefetchBuffer.WINDOW_MAX;
-        toRefill = isFast && isEligible ? by : null;
+        toRefill = isFast && isEligible && !consumer.channel().isView() ? by : null;
     }
 
     // Taking messages back

@@ -51,6 +51,11 @@ final class Member {
         return state.isOnline() && (isAnswered || state.isStarted());
     }
 
+    /** Whether it can be chosen for messages of other members. Nobody may ever ask a member on demand that has no credit. */
+    boolean isCandidate() {
+        return demand == null || demand.credit() > 0;
+    }
+
     boolean hasFailedHeartbeat() {
         return state.hasFailedHeartbeat();
     }
@@ -83,7 +88,7 @@ final class Member {
         return new Delivery(
                 id(),
                 state.inbox(),
-                channel.id,
+                channel.sourceId,
                 channel.name,
                 span.first(),
                 span.last(),

@@ -1,9 +1,11 @@
 package io.stanchion.raftsm.delivery;
 
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
-/** Redelivers the messages of a subscriber whose ack deadline has passed. */
+/** Redelivers the messages of a subscriber whose ack deadline has passed, or that may not have arrived. */
 final class OverdueMessages {
     private OverdueMessages() {}
 
@@ -38,6 +40,42 @@ final class OverdueMessages {
                 consumer.redeliverWithinLimit(member, part);
                 next = range.after(part.last());
             }
+        }
+    }
+
+    /** Redelivers the messages that may have been in flight when the member's connection was lost at {@code lostNanos}. */
+    static void redeliverInFlight(Member member, long lostNanos) {
+        redeliverMatching(member, range -> range.term() == 0 || isInFlight(member, range, lostNanos));
+    }
+
+    /** Redelivers the messages that may have been in flight when an earlier leader was lost at {@code lostNanos}. */
+    static void redeliverAfterFailover(Member member, long lostNanos) {
+        redeliverMatching(
+                member,
+                range -> range.term() == 0
+                        || (range.term() != member.consumer.term && isInFlight(member, range, lostNanos)));
+    }
+
+    private static boolean isInFlight(Member member, PendingMessages.Range range, long lostNanos) {
+        return range.deadlineNanos() - member.state.ackWaitNanos() >= lostNanos - PendingMessages.IN_FLIGHT_NANOS;
+    }
+
+    /** A queue group reassigns messages that were never sent to the member; the member keeps the others. */
+    static void redeliverMatching(Member member, Predicate<PendingMessages.Range> which) {
+        Dispatcher consumer = member.consumer;
+        List<PendingMessages.Range> unsent = new ArrayList<>();
+        List<PendingMessages.Range> chosen =
+                member.pending.ranges().stream().filter(which).toList();
+        for (PendingMessages.Range range : consumer.attempts.countEnded(member, chosen)) {
+            member.pending.remove(range.first(), range.last());
+            if (range.term() == 0 && consumer.group != null) {
+                unsent.add(range);
+            } else {
+                consumer.redeliverWithinLimit(member, range);
+            }
+        }
+        if (!unsent.isEmpty()) {
+            consumer.reassign(unsent, new ReassignmentTargets(consumer.members(), 0));
         }
     }
 }

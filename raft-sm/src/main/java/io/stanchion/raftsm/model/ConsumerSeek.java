@@ -1,6 +1,9 @@
 package io.stanchion.raftsm.model;
 
 import io.stanchion.raftsm.effect.Effect.ConsumerMoved;
+import io.stanchion.raftsm.model.consumer.JetStreamMember;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.consumer.SharedDurables;
 import java.util.List;
 
 /**
@@ -41,6 +44,8 @@ public final class ConsumerSeek {
                 .toList();
         List<Long> formerMembers =
                 former.members().stream().map(Subscription::id).toList();
+        JetStreamMember shared = former.jetStreamMember();
+        JetStreamMembers.leave(former, out);
         state.subscriptions().remove(former);
         channel.add(moved);
         state.subscriptions().put(moved);
@@ -51,6 +56,9 @@ public final class ConsumerSeek {
         }
         if (out.isDelivering()) {
             out.add(new ConsumerMoved(formerMembers, moved.snapshot()));
+        }
+        if (shared != null) {
+            SharedDurables.move(shared, moved, out);
         }
         return moved;
     }

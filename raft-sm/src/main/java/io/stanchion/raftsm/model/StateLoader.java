@@ -44,6 +44,9 @@ final class StateLoader {
     private final TreeMap<Long, Channel> channelOf = new TreeMap<>();
     private final TreeMap<Long, Long> channelIds = new TreeMap<>();
 
+    /** The ID of the stream of each view. */
+    private final TreeMap<Long, Long> views = new TreeMap<>();
+
     StateLoader(RunIndex runs, IndexStore index, Iterable<Changes.Row> rows) {
         state = new MachineState(runs, index);
         this.rows = rows;
@@ -75,6 +78,8 @@ final class StateLoader {
             throw new CorruptRowException(e);
         }
         state.restoreLimits();
+        views.forEach((id, stream) -> existing(state.channelById(id), "view", id)
+                .view(existing(state.channelById(stream), "stream", stream)));
         channelIds.forEach(
                 (id, channelId) -> channelOf.put(id, existing(state.channelById(channelId), "channel of", id)));
         Map<Long, Consumer> consumers = restoreConsumers();
@@ -109,7 +114,7 @@ final class StateLoader {
     }
 
     private void readChannel(long id, ChannelRecord stored) {
-        if (stored.hasStream()) {
+        if (stored.hasStream() && stored.getStream().getConfig().getChannel().isEmpty()) {
             state.streams().restore(id, stored);
             return;
         }
@@ -124,6 +129,11 @@ final class StateLoader {
                 stored.getIncarnation());
         channel.restore(stored);
         state.channelTable().add(channel);
+        if (stored.hasStream()) {
+            state.streams().add(channel, stored.getStream());
+        } else if (stored.getViewedStream() != 0) {
+            views.put(id, stored.getViewedStream());
+        }
     }
 
     private void readSubscription(ByteString key, SubscriptionRow row) {

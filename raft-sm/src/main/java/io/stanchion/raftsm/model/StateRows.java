@@ -16,7 +16,7 @@ final class StateRows {
         List<StoredRow> all = new ArrayList<>();
         all.add(state.header());
         state.channels().forEach(channel -> addChannel(channel, all));
-        state.streams().all().forEach(stream -> addChannel(stream.channel(), all));
+        state.streams().ownChannels().forEach(channel -> addChannel(channel, all));
         state.subscriptions().jetStreamMembers().forEach(member -> all.addAll(member.rows()));
         all.addAll(state.sessionTable().all());
         all.addAll(state.producerStates());

@@ -95,7 +95,7 @@ public final class Subscription extends StoredRow {
         return options.ackWaitSecs();
     }
 
-    long ackWaitNanos() {
+    public long ackWaitNanos() {
         return options.ackWaitNanos();
     }
 

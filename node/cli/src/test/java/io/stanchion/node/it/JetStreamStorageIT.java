@@ -11,6 +11,8 @@ import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.ObjectStoreConfiguration;
 import io.stanchion.node.cli.command.CommandTree;
+import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.testkit.Soak;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -151,7 +153,7 @@ class JetStreamStorageIT {
             }
 
             assertThat(run("restore", backups.toString(), "-c", config)).contains("messages in 3 streams");
-            BackupIT.startFrom(cluster, first);
+            cluster.nodes().forEach(cluster::restart); // the restored node first
             assertEqualReplicas(cluster);
             cluster.transfer(cluster.awaitFollower()); // it has its data from a checkpoint
             assertFilled(cluster);
@@ -174,6 +176,21 @@ class JetStreamStorageIT {
             node.stop();
             assertThat(String.join("\n", EncryptedIT.findSecrets(node.data(), SECRETS)))
                     .contains(SECRETS);
+        }
+    }
+
+    @Test
+    void shouldSayThatAnExportLeavesStreamsOut() throws Exception {
+        TestDatabase target = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED, 1)) {
+            String config = cluster.awaitLeader().file().toString();
+            fill(cluster);
+            eventually(() -> run("publish", "orders", "exported", "-c", config));
+
+            assertThat(run("export", "--sql", target.source(), "-c", config))
+                    .contains(
+                            "left out, because nats-streaming-server has no JetStream: 10 messages in 3 streams",
+                            "Exported 1 message in 1 channel");
         }
     }
 

@@ -10,6 +10,7 @@ import io.stanchion.node.delivery.large.LargeMessage;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
+import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.Varints;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.pending.Span;
@@ -135,10 +136,11 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
     }
 
     @Override
-    public void onMessage(long sequence, long timestampNanos, ByteString record) {
+    public void onMessage(long sequence, long timestampNanos, ByteString stored) {
         if (large != null || !wanted.contains(sequence)) {
             return;
         }
+        ByteString record = StreamRecords.withoutStreamFields(stored);
         int at = bytes(count);
         int endMax = at + channelField.length + record.size() + OVERHEAD_BYTES_MAX;
         if (endMax > bytes.length) {

@@ -132,11 +132,14 @@ public final class JetStreamConsumers {
     public void onRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
         JetStreamDemand demand = of(account, request.getStream()).get(request.getConsumer());
         boolean hasAcks = request.getAckedCount() > 0 || request.getAcksCount() > 0;
-        if (demand == null || (hasAcks && !demand.hasAcks())) {
+        if (demand == null || (hasAcks && !(demand.hasAcks() && demand.mayBeUsedBy(request.getRestrictedUser())))) {
             onReply.accept(NO_RESPONDERS);
             return;
         } else if (request.hasPull()) {
-            demand.pull(request.getPull(), () -> onReply.accept(ConsumerReply.getDefaultInstance()));
+            demand.pull(
+                    request.getPull(),
+                    request.getRestrictedUser(),
+                    () -> onReply.accept(ConsumerReply.getDefaultInstance()));
             return;
         }
         long until = 0;

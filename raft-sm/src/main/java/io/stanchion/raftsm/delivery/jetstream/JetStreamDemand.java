@@ -211,6 +211,10 @@ final class JetStreamDemand implements OnDemandMember.Demand {
 
     // Clients
 
+    boolean mayBeUsedBy(String restrictedUser) {
+        return member.mayBeUsedBy(restrictedUser);
+    }
+
     boolean hasAcks() {
         return sender.hasAcks();
     }
@@ -241,18 +245,21 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     }
 
     /** @param onEnded called once, when the request has ended in any way */
-    void pull(PullRequest request, Runnable onEnded) {
+    void pull(PullRequest request, String restrictedUser, Runnable onEnded) {
         long now = logNanos.getAsLong();
         Destination inbox =
                 new Destination(state.account(), request.getInbox(), "", Recipient.ofJetStream(request.getRequester()));
         Status refusal = Status.PUSH_BASED;
-        if (receivers instanceof WaitingPulls pulls) {
+        if (!member.mayBeUsedBy(restrictedUser)) {
+            refusal = Status.OF_ANOTHER_USER;
+        } else if (receivers instanceof WaitingPulls pulls && !member.isHeldBySubscriber()) {
+            member.takeFromOffline();
             activeNanos = now;
             refusal = Status.ofExceededLimit(request, state.config());
             refusal = refusal != null || !request.getNoWait() ? refusal : refusalOfNoWait(request);
             if (refusal == null && pulls.hasRoom(state.config().getMaxWaiting(), now)) {
                 pulls.add(inbox, request, onEnded, now);
-                onChanged();
+                member.onServed();
                 return;
             } else if (refusal == null && request.getIdleHeartbeatNanos() <= 0) {
                 refusal = Status.TOO_MANY_WAITING; // a client with heartbeats notices the silence, and does not ask
@@ -293,11 +300,11 @@ final class JetStreamDemand implements OnDemandMember.Demand {
                         .setLastActiveNanos(sender.deliveredNanos()))
                 .setAckFloor(SequenceInfo.newBuilder()
                         .setConsumerSeq(sequences.floor(pending))
-                        .setStreamSeq(Math.min(member.position(), pending.first() - 1))
+                        .setStreamSeq(member.ackFloor())
                         .setLastActiveNanos(acknowledgedNanos))
-                .setNumAckPending(pending.size())
+                .setNumAckPending(member.pendingOfAll())
                 .setNumRedelivered(member.index().redeliveredMessages())
-                .setNumPending(cursor.count())
+                .setNumPending(cursor.count() + member.undelivered().size())
                 .setActivity(activity());
         receivers.addTo(info, touch());
         return info.build();
@@ -352,7 +359,7 @@ final class JetStreamDemand implements OnDemandMember.Demand {
                     .setTerm(term)
                     .build());
         }
-        onChanged();
+        member.onServed();
     }
 
     /** When the consumer is deleted unless a client uses it. */
@@ -408,6 +415,23 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     @Override
     public long credit() {
         return receivers.mayBeReady() ? Math.min(receivers.demand(), sender.window()) : 0;
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return receivers.isActive();
+    }
+
+    @Override
+    public void endRequests() {
+        if (receivers instanceof WaitingPulls pulls) {
+            pulls.endAll(Status.RESUMED);
+        }
+    }
+
+    @Override
+    public List<Range> takeDue() {
+        return redeliveries.takeDue();
     }
 
     @Override

@@ -17,10 +17,18 @@ public final class OutgoingMessage {
     private static final ByteString NO_HEADERS = ByteString.copyFromUtf8("NATS/1.0\r\n\r\n");
     private static final int CRLF_BYTES = 2;
 
+    private static final int DIGITS_MAX = 19;
+
     /** Five numbers with their dots. */
-    private static final int NUMBERS_BYTES_MAX = 5 * 20;
+    private static final int NUMBERS_BYTES_MAX = 5 * (1 + DIGITS_MAX);
+
+    /** Divides an int by ten. Small machines run without C2, and C1 does not replace a division by a multiplication. */
+    private static final long ONE_TENTH = 0xCCCCCCCDL;
+
+    private static final int ONE_TENTH_SHIFT = 35;
 
     private final String stream;
+    private final ByteString channel;
     private final int prefixLength;
     private final byte[] ackSubject;
     private int ackSubjectLength;
@@ -35,7 +43,9 @@ public final class OutgoingMessage {
     private ByteString data = ByteString.EMPTY;
     private @Nullable LargeRecord large;
 
-    OutgoingMessage(String stream, String consumer) {
+    /** @param channel the subject of a message that has none */
+    OutgoingMessage(String stream, String channel, String consumer) {
+        this.channel = ByteString.copyFromUtf8(channel);
         byte[] prefix = ("$JS.ACK." + stream + "." + consumer).getBytes(StandardCharsets.UTF_8);
         this.stream = stream;
         prefixLength = prefix.length;
@@ -49,7 +59,7 @@ public final class OutgoingMessage {
             time = Long.toString(timestampNanos).getBytes(StandardCharsets.US_ASCII);
         }
         StreamRecords.Fields parsed = StreamRecords.parse(record);
-        subject = parsed.subject();
+        subject = parsed.subject().isEmpty() ? channel : parsed.subject();
         headers = parsed.headers();
         data = parsed.data();
         large = largeRecord;
@@ -80,13 +90,14 @@ public final class OutgoingMessage {
     private void append(long number) {
         ackSubject[ackSubjectLength++] = '.';
         int digits = 1;
-        for (long rest = number; rest >= 10; rest /= 10) {
+        for (long power = 10; digits < DIGITS_MAX && number >= power; power *= 10) {
             digits++;
         }
         long rest = number;
         for (int i = ackSubjectLength + digits - 1; i >= ackSubjectLength; i--) {
-            ackSubject[i] = (byte) ('0' + rest % 10);
-            rest /= 10;
+            long tenth = rest <= Integer.MAX_VALUE ? (rest * ONE_TENTH) >>> ONE_TENTH_SHIFT : rest / 10;
+            ackSubject[i] = (byte) ('0' + rest - 10 * tenth);
+            rest = tenth;
         }
         ackSubjectLength += digits;
     }

@@ -254,8 +254,12 @@ final class WaitingPulls implements Receivers {
 
     @Override
     public void close() {
+        endAll(Status.DELETED);
+    }
+
+    void endAll(Status status) {
         while (!pulls.isEmpty()) {
-            end(pulls.remove(), Status.DELETED);
+            end(pulls.remove(), status);
         }
     }
 }

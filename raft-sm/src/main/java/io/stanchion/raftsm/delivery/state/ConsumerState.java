@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.delivery.state;
 
 import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 /**
  * The replicated state of a consumer, without its members.
@@ -12,6 +13,8 @@ import io.stanchion.raftsm.budget.Owner;
  * @param lastSent every message up to this sequence was delivered, prefetched for a queue group, or trimmed
  * @param reservedSequence no later message was ever delivered
  * @param owner who is charged for its pending messages
+ * @param sourceId the channel that has the messages; another one than {@code channelId} for a view
+ * @param deleted single messages that are not stored any more
  */
 public record ConsumerState(
         long id,
@@ -23,7 +26,36 @@ public record ConsumerState(
         String queueGroup,
         long lastSent,
         long reservedSequence,
-        Owner owner) {
+        Owner owner,
+        long sourceId,
+        SequenceRanges deleted) {
+    /** A consumer of a channel that has all its messages itself. */
+    public ConsumerState(
+            long id,
+            long channelId,
+            String channel,
+            long firstStored,
+            long lastStored,
+            String durableName,
+            String queueGroup,
+            long lastSent,
+            long reservedSequence,
+            Owner owner) {
+        this(
+                id,
+                channelId,
+                channel,
+                firstStored,
+                lastStored,
+                durableName,
+                queueGroup,
+                lastSent,
+                reservedSequence,
+                owner,
+                channelId,
+                SequenceRanges.EMPTY);
+    }
+
     /** A consumer that no client owns. */
     public ConsumerState(
             long id,
@@ -46,6 +78,18 @@ public record ConsumerState(
                 lastSent,
                 reservedSequence,
                 Owner.adminOf(channel));
+    }
+
+    /**
+     * A durable belongs to the user who has had it last. Queue groups are shared among users.
+     *
+     * @param restrictedUser empty if the user may use all durables
+     */
+    public boolean mayBeUsedBy(String restrictedUser) {
+        return restrictedUser.isEmpty()
+                || isQueueGroup()
+                || owner.user().isEmpty()
+                || owner.user().equals(restrictedUser);
     }
 
     public boolean isQueueGroup() {

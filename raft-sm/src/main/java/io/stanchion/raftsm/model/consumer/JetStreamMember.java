@@ -70,6 +70,16 @@ public final class JetStreamMember extends StoredRow {
         return SubjectFilter.of(JetStreamMemberState.filtersOf(config));
     }
 
+    /** Whether the consumer is a durable of NATS Streaming. */
+    public boolean isShared() {
+        return id != consumer.id();
+    }
+
+    /** Each durable of an exposed channel has this member, also if no client of JetStream has ever asked for it. */
+    public boolean isUsed() {
+        return !isShared() || record.getUsed();
+    }
+
     public long id() {
         return id;
     }
@@ -121,6 +131,8 @@ public final class JetStreamMember extends StoredRow {
                 .setConfig(wanted.getConfig())
                 .setRequester(wanted.getRequester())
                 .setSource(wanted.getSource())
+                .setUsed(record.getUsed() || wanted.getUsed())
+                .setConfigured(wanted.getConfigured())
                 .setFilteredSince(isFilterChanged ? stream.channel().last() : record.getFilteredSince())
                 .build();
         charge.transfer(ownerOf(stream, record));
@@ -136,6 +148,7 @@ public final class JetStreamMember extends StoredRow {
     public void update(JetStreamProgress report, EffectCollector out) {
         record = record.toBuilder()
                 .setProgress(report.toBuilder().clearAcknowledged())
+                .setUsed(record.getUsed() || (isShared() && report.getReservedConsumerSeq() > 0))
                 .build();
         exhausted = SequenceRanges.fromPairs(report.getExhaustedList());
         changed();
@@ -148,6 +161,7 @@ public final class JetStreamMember extends StoredRow {
                 id,
                 stream.account(),
                 stream.config().getName(),
+                stream.config().getChannel(),
                 stream.content().version(),
                 consumer.deliverableUntil(),
                 record,
@@ -191,8 +205,9 @@ public final class JetStreamMember extends StoredRow {
 
     @Override
     protected ByteString value() {
-        JetStreamMemberRecord.Builder stored =
-                record.toBuilder().setLastSent(consumer.lastSent()).addAllPending(pendingRows.inline());
+        JetStreamMemberRecord.Builder stored = record.toBuilder()
+                .setLastSent(isShared() ? 0 : consumer.lastSent())
+                .addAllPending(pendingRows.inline());
         return SubscriptionRow.newBuilder().setJetStream(stored).build().toByteString();
     }
 }

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model.limits;
 
 import io.stanchion.proto.AccountLimits;
+import io.stanchion.proto.bridge.Exposure;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import java.util.Map;
@@ -12,15 +13,21 @@ public final class JetStreamLimits {
     public static final JetStreamLimits OFF = new JetStreamLimits(JetStreamSettings.getDefaultInstance());
 
     private final JetStreamSettings settings;
+    private final Exposure exposure;
     private final Map<String, JetStreamAccountLimits> byAccount = new TreeMap<>();
 
     public JetStreamLimits(JetStreamSettings settings) {
         this.settings = settings;
+        exposure = new Exposure(settings);
         settings.getAccountsList().forEach(limits -> byAccount.put(limits.getAccount(), limits));
     }
 
     public JetStreamSettings settings() {
         return settings;
+    }
+
+    public Exposure exposure() {
+        return exposure;
     }
 
     /** The limits of an account; {@link AccountLimits#UNLIMITED} if it has none of its own. */

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.ArrayList;
@@ -58,6 +59,11 @@ public final class ChannelRuns {
     void drainHolesTo(List<Changes.Holes> drained) {
         drained.addAll(Objects.requireNonNull(holes).values());
         holes = null;
+    }
+
+    /** The channel has deleted another single message. */
+    void onDeleted(SequenceRanges all) {
+        changeLog.listDeleted(channelId, all);
     }
 
     void drainTo(List<PutRun> runs) {

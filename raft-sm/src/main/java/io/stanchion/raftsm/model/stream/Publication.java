@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Decides about each message of a published run, and stores those that pass. The result is as if each message had come alone. The limits of
  * count and size are only enforced where a later decision could notice, so a bulk run costs little more than stepping over its records.
  */
-final class Publication {
+sealed class Publication permits ChannelPublication {
     // JetStream counts these bytes for a message besides its subject, headers and data.
     private static final int FILE_OVERHEAD_BYTES = 30;
     private static final int FILE_HEADERS_OVERHEAD_BYTES = 4;
@@ -153,7 +153,7 @@ final class Publication {
                 : JetStreamError.WRONG_LAST_MESSAGE_ID.with(stream.ids().describeLast());
     }
 
-    private long lastOfSubject(String pattern) {
+    long lastOfSubject(String pattern) {
         if (!pattern.isEmpty()) {
             return editor.content().lastOf(SubjectFilter.of(pattern), editor.work());
         }
@@ -204,7 +204,7 @@ final class Publication {
     }
 
     /** A message that no consumer needs takes a sequence like any other, and is removed at once. */
-    private void store(Rollup rollup, boolean isNeeded) {
+    void store(Rollup rollup, boolean isNeeded) {
         if (rollup == Rollup.ALL) {
             editor.clear();
         }
@@ -218,6 +218,11 @@ final class Publication {
         } else if (config.getMaxMsgsPerSubject() > 0) {
             limitSubject(row, config.getMaxMsgsPerSubject());
         }
+    }
+
+    /** The present message with its length. */
+    final ByteString presentRecord() {
+        return records.substring(start, record.end());
     }
 
     private void limitSubject(SubjectRow row, long messagesMax) {

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model.stream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.delivery.state.MessageSet;
+import io.stanchion.raftsm.delivery.state.RunMessages;
 import io.stanchion.raftsm.model.index.IndexKey;
 import io.stanchion.raftsm.model.index.IndexRow;
 import io.stanchion.raftsm.model.index.IndexSpace;
@@ -184,7 +185,7 @@ final class RunDirectory extends IndexRow {
 
     /** The result stays valid if no message is appended. */
     MessageSet messages(BitSet offsets) {
-        return new MessageSet(first, subjects, subjectOf, offsets);
+        return new RunMessages(first, subjects, subjectOf, offsets);
     }
 
     boolean hasRoomFor(ByteString subject) {

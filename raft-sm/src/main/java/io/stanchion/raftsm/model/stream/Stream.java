@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A command removes only as many messages as the {@link Work} of its entry allows. Ticks remove the rest: the oldest messages until the limits
  * of the stream hold, and in a sweep those that are beyond the limit of their subject, or that no consumer needs.
  */
-public final class Stream {
+public sealed class Stream permits ChannelStream {
     private final Streams streams;
     private final Channel channel;
     private final String account;
@@ -108,21 +108,26 @@ public final class Stream {
     }
 
     public StreamInfo info() {
+        StreamContent present = content();
         StreamState.Builder state = StreamState.newBuilder()
-                .setMessages(content.messages)
-                .setBytes(content.bytes)
-                .setFirstSeq(content.last == 0 ? 0 : content.first)
-                .setFirstTimeNanos(content.firstTimeNanos)
-                .setLastSeq(content.last)
+                .setMessages(present.messages)
+                .setBytes(present.bytes)
+                .setFirstSeq(present.last == 0 ? 0 : present.first)
+                .setFirstTimeNanos(firstTimeNanos())
+                .setLastSeq(present.last)
                 .setLastTimeNanos(channel.lastTimestampNanos())
-                .setNumSubjects(content.subjects)
-                .setNumDeleted(content.holes())
+                .setNumSubjects(present.subjects)
+                .setNumDeleted(present.holes())
                 .setConsumerCount(consumers.count());
         return StreamInfo.newBuilder()
-                .setConfig(config)
+                .setConfig(config())
                 .setCreatedNanos(createdNanos)
                 .setState(state)
                 .build();
+    }
+
+    long firstTimeNanos() {
+        return content.firstTimeNanos;
     }
 
     // Commands
@@ -332,9 +337,12 @@ public final class Stream {
         channel.messages().keep(content.first, content.bytes);
         count();
         consumers.onChanged(change, out);
+        for (Channel view : channel.views()) {
+            out.onMemberChanged(view);
+        }
     }
 
-    private void count() {
+    final void count() {
         StorageQuota.Share share = new StorageQuota.Share(
                 config.getStorage(), content.bytes, Math.max(0, config.getMaxBytes()), ids.bytes());
         streams.quota().replace(account, counted, share);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: {@code first} is a stored message; if there is none, first = last + 1.
  */
-public final class StreamContent {
+public sealed class StreamContent permits ChannelContent {
     /** A filter with more subjects is matched against all runs, instead of following the postings of each. */
     private static final int POSTING_LISTS_MAX = 16;
 

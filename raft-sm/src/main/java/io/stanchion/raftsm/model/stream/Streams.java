@@ -79,6 +79,14 @@ public final class Streams {
         return byId.values();
     }
 
+    /** The channels of the streams, except for those of NATS Streaming. */
+    public List<Channel> ownChannels() {
+        return byId.values().stream()
+                .map(Stream::channel)
+                .filter(Channel::isOfJetStream)
+                .toList();
+    }
+
     /** The streams of an account, ordered by name. */
     public Collection<Stream> of(String account) {
         return byName.subMap(new Name(account, ""), new Name(account + '\0', ""))
@@ -127,8 +135,11 @@ public final class Streams {
         add(channel, stored.getStream());
     }
 
-    private Stream add(Channel channel, StreamRow row) {
-        Stream stream = new Stream(this, channel, row);
+    /** Adds the stream of a channel from its row. */
+    public Stream add(Channel channel, StreamRow row) {
+        Stream stream = row.getConfig().getChannel().isEmpty()
+                ? new Stream(this, channel, row)
+                : new ChannelStream(this, channel, row);
         channel.attach(stream);
         byId.put(channel.id(), stream);
         byName.put(new Name(row.getAccount(), row.getConfig().getName()), stream);
@@ -146,7 +157,7 @@ public final class Streams {
         if (error == null) {
             error = checkOverlap(account, stream, wanted);
         }
-        if (error == null) {
+        if (error == null && !(stream instanceof ChannelStream)) {
             error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
         }
         return error != null || stream == null ? error : stream.consumers().checkUpdate(wanted);
@@ -215,6 +226,21 @@ public final class Streams {
         return stream;
     }
 
+    /** Makes a channel of NATS Streaming a stream. No other stream may have its name or its subject. */
+    public Stream expose(String account, Channel channel, StreamConfig config, EffectCollector out) {
+        StreamRow row = StreamRow.newBuilder()
+                .setAccount(account)
+                .setConfig(config)
+                .setCreatedNanos(out.timeNanos())
+                .setContent(StreamContent.emptyRow(newId(), channel.last(), 0).toBuilder()
+                        .setFirst(channel.first()))
+                .build();
+        Stream stream = add(channel, row);
+        channel.changed();
+        announce(stream, config);
+        return stream;
+    }
+
     /** Gives a stream a configuration that has passed {@link #check}. */
     public void update(Stream stream, StreamConfig config, EffectCollector out) {
         stream.configure(config, out);
@@ -224,7 +250,7 @@ public final class Streams {
         announce(stream, config);
     }
 
-    /** Removes the stream part of a channel that is being deleted. */
+    /** Removes the stream part of a channel that is being deleted, or is not exposed any more. */
     public void remove(Stream stream) {
         stream.delete();
         byId.remove(stream.channel().id());

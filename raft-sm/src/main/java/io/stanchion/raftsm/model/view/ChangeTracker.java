@@ -67,10 +67,11 @@ public final class ChangeTracker {
                 isAllChanged,
                 state.patternLimits(),
                 select(Channel.class, state.channels()).stream()
-                        .filter(channel -> channel.stream() == null)
+                        .filter(Channel::hasOwnMessages)
                         .toList(),
                 select(Consumer.class, state.subscriptions().consumers()).stream()
-                        .filter(consumer -> consumer.channel().stream() == null)
+                        .filter(consumer -> (consumer.isDeleted() || consumer.hasSubscriptions())
+                                && consumer.channel().hasOwnMessages())
                         .toList(),
                 select(ClientSession.class, state.sessionTable().all()));
         isAllChanged = false;

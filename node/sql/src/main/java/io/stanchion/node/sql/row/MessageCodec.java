@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.stanchion.node.oldstore.PayloadCipher;
+import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.Varints;
 import io.stanchion.proto.stan.MsgProto;
 import java.io.IOException;
@@ -32,7 +33,8 @@ final class MessageCodec {
                 MsgProto.newBuilder().setSequence(sequence).setSubject(channel).build();
         MsgProto tail = MsgProto.newBuilder().setTimestamp(timestampNanos).build();
         try {
-            ByteString fields = cipher == null ? record : encrypt(record, cipher);
+            ByteString plain = StreamRecords.withoutStreamFields(record);
+            ByteString fields = cipher == null ? plain : encrypt(plain, cipher);
             return head.toByteString().concat(fields).concat(tail.toByteString());
         } catch (IOException e) {
             throw new UncheckedIOException("message " + sequence + " of channel " + channel + " is malformed", e);

@@ -1,0 +1,38 @@
+package io.stanchion.raftsm.delivery;
+
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+
+/** Tells the {@link Dispatchers} about sequences that subscribers never get, and so never acknowledge. Owned by the leader's thread, as they are. */
+public final class SkippedMessages {
+    private final Dispatchers dispatchers;
+
+    public SkippedMessages(Dispatchers dispatchers) {
+        this.dispatchers = dispatchers;
+    }
+
+    /** @param deleted all single messages that this channel has deleted */
+    public void onDeleted(long channelId, SequenceRanges deleted) {
+        for (Dispatcher consumer : dispatchers.consumersOf(channelId).values()) {
+            consumer.channel().deleted = deleted;
+            dispatchers.deliverNew(consumer);
+        }
+    }
+
+    /**
+     * Settles the part of a delivery to a view that has other subjects, or is not stored.
+     *
+     * @param nextMatch no message of the view is between the delivery and this sequence
+     */
+    public void onLookedUp(long consumerId, Delivery delivery, SequenceRanges skipped, long nextMatch) {
+        Dispatcher consumer = dispatchers.consumersOf(0).get(consumerId);
+        if (consumer == null) {
+            return;
+        }
+        consumer.members().forEach(member -> member.pending.settle(skipped, consumer.rangeLimits::maySplit));
+        if (consumer.lastSent() >= delivery.last()) {
+            consumer.advance(Math.max(consumer.lastSent(), nextMatch - 1));
+        }
+        dispatchers.dirtyConsumers().add(consumer);
+        dispatchers.deliverNew(consumer);
+    }
+}
