@@ -12,12 +12,14 @@ import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.delivery.jetstream.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The exact times, counters and statuses of one consumer, with a manual clock. */
@@ -323,5 +325,24 @@ final class JetStreamConsumerTest {
         after(1);
 
         assertThat(leader.advisories).map(Advisory::getKind).endsWith(Advisory.Kind.CONSUMER_DELETED);
+    }
+
+    @Test
+    void shouldScanAgainInsteadOfKeepingAllRangesThatRemovalsLeave() {
+        createStream(StreamConfig.Retention.LIMITS);
+        put(ConsumerConfig.newBuilder().setDurableName("C").setAckPolicy(AckPolicy.ACK_NONE));
+        leader.runUntilIdle();
+        publish(IntStream.range(0, 14_000)
+                .mapToObj(i -> i % 70 == 69 ? "s.b" : "s.a")
+                .toArray(String[]::new));
+        leader.apply(StreamLog.command(
+                StreamCommand.newBuilder().setPurge(PurgeProto.newBuilder().setFilter("s.b"))));
+        assertThat(leader.info("C").getNumPending()).isEqualTo(13_800);
+        int scans = leader.scans;
+
+        pull("i", batch(14_000));
+
+        assertThat(after(0)).hasSize(13_800).endsWith("i 13999 x1 #13800 +0");
+        assertThat(leader.scans).isGreaterThan(scans);
     }
 }

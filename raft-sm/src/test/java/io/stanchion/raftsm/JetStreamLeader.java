@@ -49,6 +49,8 @@ final class JetStreamLeader implements JetStreamSink {
     /** Whether the next read finds nothing in memory. */
     boolean isCold;
 
+    int scans;
+
     private final StreamLog log;
     private final Consumer<Sent> clients;
     private final Dispatchers dispatchers;
@@ -271,8 +273,10 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     @Override
-    public void scan(ScanRequest request, Consumer<ScanResult> onResult) {
+    public void scan(long member, ScanRequest request, Runnable onStarted, Consumer<ScanResult> onResult) {
+        scans++;
         otherThreads.add(() -> {
+            onStarted.run();
             ScanResult result = ConsumerScan.run(request, log.content());
             otherThreads.add(() -> onResult.accept(result));
         });

@@ -315,10 +315,11 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     @Override
-    public void scan(ScanRequest request, Consumer<ScanResult> onResult) {
+    public void scan(long member, ScanRequest request, Runnable onStarted, Consumer<ScanResult> onResult) {
         tasks.add(() -> {
             Stream stream = state.get().streams().byId(request.channelId());
             if (stream != null) {
+                onStarted.run();
                 onResult.accept(ConsumerScan.run(request, stream.content()));
             }
         });

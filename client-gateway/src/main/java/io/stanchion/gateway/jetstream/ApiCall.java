@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.memory.ClientMemory.Owner;
 import io.stanchion.gateway.jetstream.config.ChannelAccess;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import io.stanchion.gateway.jetstream.json.ApiException;
@@ -29,6 +30,7 @@ import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,9 @@ final class ApiCall {
 
     /** The body is also kept as a command, and as the bytes of a log entry. */
     private static final int BODY_COPIES = 3;
+
+    /** A command waits for its turn as long as it would wait for a leader. Its client has given up by then. */
+    private static final long QUEUED_NANOS_MAX = TimeUnit.SECONDS.toNanos(25);
 
     private final ApiContext context;
     private final JetStreamContext service;
@@ -212,17 +217,26 @@ final class ApiCall {
 
     /** The next step runs only if the log has not refused the command. */
     void append(CommandProto.Builder command, Step<ReplyProto> next) {
-        service.log()
-                .append(
-                        ReplicatedLog.NO_CHANNEL,
-                        command.setLinkEpoch(linkEpoch).build(),
-                        reply -> {
-                            if (reply.hasRefusal()) {
-                                onRefused(reply.getRefusal());
-                            } else {
-                                execute(next, reply);
-                            }
-                        });
+        Owner user = Owner.of(service.account(), login.user(), source);
+        Runnable onEnded =
+                () -> service.resources().execute(() -> context.commands().onEnded(user));
+        CommandProto built = command.setLinkEpoch(linkEpoch).build();
+        long queuedNanos = System.nanoTime();
+        context.commands().add(user, () -> {
+            if (System.nanoTime() - queuedNanos > QUEUED_NANOS_MAX) {
+                onEnded.run();
+                fail(JetStreamError.UNAVAILABLE.toProto());
+                return;
+            }
+            service.log().append(ReplicatedLog.NO_CHANNEL, built, reply -> {
+                onEnded.run();
+                if (reply.hasRefusal()) {
+                    onRefused(reply.getRefusal());
+                } else {
+                    execute(next, reply);
+                }
+            });
+        });
     }
 
     private void onRefused(Refusal reason) {

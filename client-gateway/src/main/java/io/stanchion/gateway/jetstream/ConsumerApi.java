@@ -43,6 +43,8 @@ final class ConsumerApi {
         PutRequest request = Json.read(call.body(), PutRequest.class);
         refuseIf(request.pedantic, JetStreamError.NOT_SUPPORTED, "pedantic");
         refuseIf(!request.streamName.equals(call.stream()), JetStreamError.STREAM_NAME_MISMATCH);
+        // Otherwise the permission to create ephemeral consumers would be enough to change any durable.
+        refuseIf(call.consumer().isEmpty() && request.action.equals("update"), JetStreamError.CONSUMER_DOES_NOT_EXIST);
         if (request.config == null) {
             throw new ApiException(JetStreamError.CONSUMER_CONFIG_REQUIRED);
         }

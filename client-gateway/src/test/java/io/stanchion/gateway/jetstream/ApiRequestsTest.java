@@ -206,4 +206,25 @@ class ApiRequestsTest {
 
         assertThat(js.answer()).contains("account_info_response", "10039");
     }
+
+    @Test
+    void shouldHoldBackTheFurtherCommandsOfOneUserOnly() {
+        for (int i = 0; i < CommandQueue.IN_LOG_MAX + 2; i++) {
+            js.ask("$JS.API.STREAM.PURGE.S" + i, "");
+        }
+        js.send(JetStreamFixture.user("ann", ">", ">"), "$JS.API.STREAM.PURGE.T", INBOX, "", "");
+        js.applied(StreamReply.newBuilder());
+
+        assertThat(js.commands.subList(CommandQueue.IN_LOG_MAX, js.commands.size()))
+                .extracting(command -> command.getStream().getName())
+                .containsExactly("T", "S" + CommandQueue.IN_LOG_MAX);
+    }
+
+    @Test
+    void shouldNotUpdateAConsumerThatTheSubjectDoesNotName() {
+        js.ask("$JS.API.CONSUMER.CREATE.S", "{'stream_name':'S','action':'update','config':{'name':'C'}}");
+
+        assertThat(js.answer()).contains("10149");
+        assertThat(js.commands).isEmpty();
+    }
 }

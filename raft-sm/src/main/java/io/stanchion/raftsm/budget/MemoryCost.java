@@ -23,6 +23,9 @@ public final class MemoryCost {
     /** The objects of a subject, a tag, a source or an entry of metadata; for a subject, also the subscription of the gateway. */
     private static final int CONFIG_ELEMENT_BYTES = 600;
 
+    /** Each further token of a subject is a node in the router of the gateway. */
+    private static final int SUBJECT_TOKEN_BYTES = 120;
+
     /** The configuration is in the model, in the gateway and in a row, and a character may take two bytes. */
     private static final int CONFIG_COPIES = 6;
 
@@ -84,7 +87,14 @@ public final class MemoryCost {
         for (StreamSource source : config.getSourcesList()) {
             elements += 1 + source.getSubjectTransformsCount();
         }
-        return STREAM_BYTES + CONFIG_ELEMENT_BYTES * elements + (long) CONFIG_COPIES * config.getSerializedSize();
+        long dots = config.getSubjectsList().stream()
+                .flatMapToInt(String::chars)
+                .filter(c -> c == '.')
+                .count();
+        return STREAM_BYTES
+                + CONFIG_ELEMENT_BYTES * elements
+                + SUBJECT_TOKEN_BYTES * dots
+                + (long) CONFIG_COPIES * config.getSerializedSize();
     }
 
     /** @param formerInboxBytes the sum of {@link #ofFormerInbox}; one is prepaid */

@@ -1,11 +1,10 @@
 package io.stanchion.gateway.jetstream.config;
 
-import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.FlatJson;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.PatternSet;
 import io.stanchion.proto.jetstream.MetadataEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -21,7 +20,7 @@ public final class Names {
 
     private static final int SUBJECT_BYTES_MAX = 4096;
 
-    /** Checking n subjects for overlaps takes n * n comparisons, here and in the state machine. */
+    /** Checking n subjects with wildcards for overlaps may take n * n comparisons, here and in the state machine. */
     private static final int SUBJECTS_MAX = 1024;
 
     private static final int ALL_SUBJECTS_BYTES_MAX = 64 << 10;
@@ -67,16 +66,17 @@ public final class Names {
     }
 
     /** Two of these patterns that overlap; empty if there are none. */
-    static List<String> findOverlap(List<String> patterns) {
-        List<ByteString> subjects =
-                patterns.stream().map(ByteString::copyFromUtf8).toList();
-        for (int i = 0; i < subjects.size(); i++) {
-            for (int j = i + 1; j < subjects.size(); j++) {
-                if (SubjectFilter.overlap(subjects.get(i), subjects.get(j))) {
-                    return List.of(patterns.get(i), patterns.get(j));
-                }
+    static List<String> findOverlap(List<String> patterns) throws ApiException {
+        PatternSet earlier = new PatternSet();
+        for (String pattern : patterns) {
+            String found = earlier.findOverlap(pattern);
+            if (!found.isEmpty()) {
+                return List.of(found, pattern);
             }
+            earlier.add(pattern);
         }
+        ApiException.refuseIf(
+                earlier.isExhausted(), JetStreamError.INVALID_CONFIG, "too many subjects with wildcards, use fewer");
         return List.of();
     }
 

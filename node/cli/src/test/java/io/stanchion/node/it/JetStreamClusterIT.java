@@ -39,7 +39,8 @@ class JetStreamClusterIT {
 
     @Test
     void shouldServeWithAnyMajorityAndNeverBeStaleThroughAnyNode() throws Exception {
-        TestCluster cluster = closing(TestCluster.unstarted(index -> JetStreamServer.ENABLED, 3, List.of()));
+        TestCluster cluster =
+                closing(TestCluster.unstarted(index -> "jetstream { allow_step_down: true }\n", 3, List.of()));
         List<TestNode> nodes = cluster.nodes();
         cluster.startTogether(nodes.subList(0, 2));
         cluster.awaitReady();

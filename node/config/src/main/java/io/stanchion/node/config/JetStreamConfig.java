@@ -6,9 +6,10 @@ import io.stanchion.proto.command.JetStreamSettings;
  * The JetStream settings of a node.
  *
  * @param settings what this node proposes when it leads. It lists the configured accounts that have JetStream; in operator mode, none
+ * @param allowsStepDown whether clients can make this node give up its leadership
  */
-public record JetStreamConfig(JetStreamSettings settings) {
-    public static final JetStreamConfig OFF = new JetStreamConfig(JetStreamSettings.getDefaultInstance());
+public record JetStreamConfig(JetStreamSettings settings, boolean allowsStepDown) {
+    public static final JetStreamConfig OFF = new JetStreamConfig(JetStreamSettings.getDefaultInstance(), false);
 
     public boolean isOn() {
         return settings.getEnabled();

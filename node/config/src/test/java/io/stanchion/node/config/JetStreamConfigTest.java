@@ -110,4 +110,11 @@ class JetStreamConfigTest {
     void shouldRefuseWhatCannotCarryStreams(String text, String reason) {
         assertThat(file.problems(text, "-js")).anyMatch(problem -> problem.contains(reason));
     }
+
+    @Test
+    void shouldAllowStepDownsOnlyIfAskedTo() throws Exception {
+        assertThat(file.load("jetstream {}").jetStream().allowsStepDown()).isFalse();
+        assertThat(file.load("jetstream { allow_step_down: true }").jetStream().allowsStepDown())
+                .isTrue();
+    }
 }

@@ -22,11 +22,15 @@ public interface JetStreamSink {
     /** Asks for a call of {@link JetStreamConsumers#onTimer} at a time of the log's clock. An earlier time that is set stays in force. */
     void armTimer(long member, long nanos);
 
-    /** Drops the timer and the turn of a member that is gone. */
+    /** Drops the timer, the turn and the waiting scan of a member that is gone. */
     void cancel(long member);
 
-    /** Runs a scan on another thread. The result arrives later on the owner's thread, unless the stream is gone. */
-    void scan(ScanRequest request, Consumer<ScanResult> onResult);
+    /**
+     * Runs a scan on another thread. The result arrives later on the owner's thread, unless the stream is gone.
+     *
+     * @param onStarted runs on the owner's thread. The scan sees all changes of the stream that this thread has seen by then
+     */
+    void scan(long member, ScanRequest request, Runnable onStarted, Consumer<ScanResult> onResult);
 
     /** How far {@code first..last} can be read without the disk; {@code first - 1} if not at all. */
     long lastInMemory(long channelId, long first, long last);

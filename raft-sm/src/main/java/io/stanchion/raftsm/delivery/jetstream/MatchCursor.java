@@ -59,6 +59,7 @@ final class MatchCursor {
         final long first;
         final boolean isCounting;
         final List<StreamChange> changes = new ArrayList<>();
+        boolean isRunning;
         boolean isObsolete;
 
         @Nullable
@@ -183,7 +184,7 @@ final class MatchCursor {
                 started.isCounting,
                 RANGES_PREPAID + extra,
                 needsVerification ? member.pending().ranges() : List.of());
-        sink.scan(request, result -> {
+        sink.scan(member.id(), request, () -> started.isRunning = true, result -> {
             started.result = result;
             installScan();
         });
@@ -239,7 +240,7 @@ final class MatchCursor {
     /** Called before the dispatcher learns of the change. */
     void onChange(StreamChange change) {
         version = change.version();
-        if (scan != null) {
+        if (scan != null && scan.isRunning) {
             scan.changes.add(change);
         }
         if (isCounted) {
@@ -267,6 +268,16 @@ final class MatchCursor {
         // The position follows the first stored message.
         scannedUntil = Math.max(scannedUntil, change.first() - 1);
         correctCount();
+        limitMatches();
+    }
+
+    /** Removals split ranges. Those that are not paid for are given up, and scanned again when they are needed. */
+    private void limitMatches() {
+        int paid = RANGES_PREPAID + chargedRanges * RANGES_PER_CHARGE;
+        if (matches.rangeCount() > paid + RANGES_PREPAID) {
+            scannedUntil = matches.ranges().get(paid).first() - 1;
+            matches.remove(scannedUntil + 1, Long.MAX_VALUE);
+        }
     }
 
     /** The count of a selection may be too high until all of it is scanned. */

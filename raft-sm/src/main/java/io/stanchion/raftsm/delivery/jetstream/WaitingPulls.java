@@ -26,6 +26,9 @@ final class WaitingPulls implements Receivers {
     /** A timer reads all requests, so timers are at least this far apart for each request. */
     private static final long TIMER_NANOS_PER_PULL = 10_000;
 
+    /** Up to this many requests are checked for each query. */
+    private static final int CHECKED_PULLS_MAX = 64;
+
     private final long member;
     private final JetStreamSink sink;
     private final Supplier<Status> heartbeat;
@@ -82,10 +85,14 @@ final class WaitingPulls implements Receivers {
 
     /** Whether fewer than {@code max} requests wait, without those whose client is gone. */
     boolean hasRoom(long max, long nowNanos) {
-        if (max > 0 && pulls.size() >= max && nowNanos - checkedNanos >= TIMER_NANOS_PER_PULL * pulls.size()) {
+        if (max > 0 && pulls.size() >= max && mayCheck(nowNanos)) {
             onTimer(nowNanos);
         }
         return max <= 0 || pulls.size() < max;
+    }
+
+    private boolean mayCheck(long nowNanos) {
+        return nowNanos - checkedNanos >= TIMER_NANOS_PER_PULL * pulls.size();
     }
 
     /** @param onEnded called once, when the request has ended in any way */
@@ -248,7 +255,9 @@ final class WaitingPulls implements Receivers {
 
     @Override
     public void addTo(ConsumerInfo.Builder info, long nowNanos) {
-        onTimer(nowNanos);
+        if (pulls.size() <= CHECKED_PULLS_MAX || mayCheck(nowNanos)) {
+            onTimer(nowNanos);
+        }
         info.setNumWaiting(pulls.size());
     }
 

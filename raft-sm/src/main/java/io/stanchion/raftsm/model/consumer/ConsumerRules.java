@@ -2,7 +2,7 @@ package io.stanchion.raftsm.model.consumer;
 
 import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.PatternSet;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ApiError;
@@ -27,6 +27,9 @@ public final class ConsumerRules {
 
     /** Replies are kept in the replicated state, so an error names only this many consumers. */
     private static final int NAMES_MAX = 8;
+
+    /** The leader matches each new subject with all filters of its stream. The first filter of a consumer does not count. */
+    private static final int FURTHER_FILTERS_MAX = 16_384;
 
     /** What an update must not change, as the error names it. */
     private static final List<Map.Entry<String, Function<ConsumerConfig, Object>>> FIXED = List.of(
@@ -93,7 +96,8 @@ public final class ConsumerRules {
                 && config.getNumReplicas() != 0
                 && config.getNumReplicas() != stream.getNumReplicas()) {
             return JetStreamError.CONSUMER_REPLICAS_MUST_MATCH.toProto();
-        } else if (!deliverSubject.isEmpty() && overlap(List.of(deliverSubject), stream.getSubjectsList())) {
+        } else if (!deliverSubject.isEmpty()
+                && PatternSet.of(List.of(deliverSubject)).overlapsAny(stream.getSubjectsList())) {
             return JetStreamError.DELIVER_SUBJECT_CYCLE.toProto();
         } else if (settings.getMaxRequestBatch() > 0 && config.getMaxBatch() > settings.getMaxRequestBatch()) {
             return JetStreamError.MAX_BATCH_EXCEEDED.with(settings.getMaxRequestBatch());
@@ -101,8 +105,20 @@ public final class ConsumerRules {
             return JetStreamError.MAX_ACK_PENDING_EXCEEDED.with(ackPendingLimit());
         } else if (threshold > 0 && config.getInactiveThresholdNanos() > threshold) {
             return JetStreamError.INACTIVE_THRESHOLD_EXCEEDED.with(GoDuration.print(threshold));
+        } else if (config.getFilterSubjectsCount() > 1 && furtherFilters(name, config) > FURTHER_FILTERS_MAX) {
+            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                    "the consumers of this stream have too many subject filters, use wildcards");
         }
         return stream.getRetention() == StreamConfig.Retention.WORKQUEUE ? checkWorkQueue(name, config) : null;
+    }
+
+    private int furtherFilters(String name, ConsumerConfig config) {
+        return config.getFilterSubjectsCount()
+                - 1
+                + consumers.stream()
+                        .filter(other -> !other.name().equals(name))
+                        .mapToInt(other -> other.filter().patterns().size() - 1)
+                        .sum();
     }
 
     private @Nullable ApiError checkWorkQueue(String name, ConsumerConfig config) {
@@ -115,6 +131,7 @@ public final class ConsumerRules {
                     .toProto();
         }
         List<String> filters = JetStreamMemberState.filtersOf(config);
+        PatternSet wanted = PatternSet.of(filters);
         for (JetStreamMember other : consumers) {
             if (other.name().equals(name)) {
                 continue;
@@ -122,18 +139,16 @@ public final class ConsumerRules {
             List<String> taken = JetStreamMemberState.filtersOf(other.config());
             if (filters.isEmpty()) {
                 return JetStreamError.WORKQUEUE_MULTIPLE_UNFILTERED.toProto();
-            } else if (taken.isEmpty() || overlap(filters, taken)) {
+            } else if (taken.isEmpty() || wanted.overlapsAny(taken)) {
                 return JetStreamError.WORKQUEUE_FILTER_NOT_UNIQUE.toProto();
+            } else if (wanted.isExhausted()) {
+                return JetStreamError.CONSUMER_CREATE_FAILED.with(
+                        "too many subject filters to compare in this work queue, use fewer");
             }
         }
         return config.getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_ALL
                 ? null
                 : JetStreamError.WORKQUEUE_REQUIRES_DELIVER_ALL.toProto();
-    }
-
-    private static boolean overlap(List<String> patterns, List<String> others) {
-        return patterns.stream()
-                .anyMatch(pattern -> others.stream().anyMatch(other -> SubjectFilter.overlap(pattern, other)));
     }
 
     /** Whether one more consumer would exceed the limit of the stream or of the account. */

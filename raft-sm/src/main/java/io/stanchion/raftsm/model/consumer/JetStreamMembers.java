@@ -235,6 +235,15 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     @Override
+    public int filterCount() {
+        int count = 0;
+        for (JetStreamMember member : byName.values()) {
+            count += member.filter().patterns().size();
+        }
+        return count;
+    }
+
+    @Override
     public @Nullable ApiError checkUpdate(StreamConfig wanted) {
         return ConsumerRules.checkStreamUpdate(wanted, byName.values());
     }

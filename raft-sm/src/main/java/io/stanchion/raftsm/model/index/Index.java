@@ -80,23 +80,30 @@ public final class Index {
         return value == null ? null : load(space, key, value, decoder);
     }
 
-    /** See {@link IndexStore#scan}. */
+    /** See {@link IndexStore#scan}. The rows must not be changed: they are not cached, so that a long scan takes little memory. */
     public <R extends IndexRow> List<R> scan(
             IndexSpace space, IndexKey from, IndexKey to, Order order, int max, Decoder<R> decoder) {
         List<R> rows = new ArrayList<>();
         for (Entry entry : undrained.scan(from, to, order, max)) {
             R cached = cached(entry.key());
             rows.add(
-                    cached != null ? cached : load(space, entry.key(), Objects.requireNonNull(entry.value()), decoder));
+                    cached != null
+                            ? cached
+                            : decoder.decode(space, entry.key(), new RowReader(Objects.requireNonNull(entry.value()))));
         }
         return rows;
     }
 
-    /** The first row of a {@link #scan}; null if there is none. */
+    /** The first row of a range, which may be changed; null if there is none. */
     public <R extends IndexRow> @Nullable R first(
             IndexSpace space, IndexKey from, IndexKey to, Order order, Decoder<R> decoder) {
-        List<R> rows = scan(space, from, to, order, 1, decoder);
-        return rows.isEmpty() ? null : rows.get(0);
+        List<Entry> found = undrained.scan(from, to, order, 1);
+        if (found.isEmpty()) {
+            return null;
+        }
+        Entry entry = found.get(0);
+        R cached = cached(entry.key());
+        return cached != null ? cached : load(space, entry.key(), Objects.requireNonNull(entry.value()), decoder);
     }
 
     // The kind in a key determines the class of its row.

@@ -43,6 +43,10 @@ sealed class Publication permits ChannelPublication {
     private final StreamRecords record;
     private final long bytesBefore;
     private final Map<ByteString, LongPredicate> needed = new LinkedHashMap<>();
+
+    /** For asking the consumers. It is not taken from the work for the limits. */
+    private final Work asking = Work.ofEntry();
+
     private final List<UnstoredRecords.Builder> exceptions = new ArrayList<>();
 
     // The present message
@@ -161,9 +165,18 @@ sealed class Publication permits ChannelPublication {
         return row == null ? 0 : row.last;
     }
 
+    /** When asking the consumers has taken too long, a message counts as needed, and the sweep decides about it. */
     private boolean isNeeded() {
-        return config.getRetention() != StreamConfig.Retention.INTEREST
-                || needed.computeIfAbsent(subject, stream.consumers()::neededOf).test(editor.content().last + 1);
+        if (config.getRetention() != StreamConfig.Retention.INTEREST || !asking.isLeft()) {
+            return true;
+        }
+        asking.spend(stream.consumers().count() / Work.CONSUMERS_PER_MESSAGE);
+        return needed.computeIfAbsent(subject, this::askConsumers).test(editor.content().last + 1);
+    }
+
+    private LongPredicate askConsumers(ByteString about) {
+        asking.spend(Work.ofMatching(about, stream.consumers().filterCount()));
+        return stream.consumers().neededOf(about);
     }
 
     private @Nullable ApiError checkRoom(ByteString id, boolean isNeeded) {
@@ -210,6 +223,9 @@ sealed class Publication permits ChannelPublication {
         }
         SubjectRow row = editor.append(subject, editor.subject(subject), size, records, start, record.end());
         subject = row.subject; // the next message is likely to have it too, and the same object is found fastest
+        if (!asking.isLeft()) {
+            stream.sweepLater(row.last, row.last);
+        }
 
         if (!isNeeded) {
             editor.removeNewest();

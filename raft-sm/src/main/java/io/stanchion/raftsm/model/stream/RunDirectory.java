@@ -24,6 +24,9 @@ final class RunDirectory extends IndexRow {
     /** A run ends before it has more subjects. So reading or replacing one key of a bucket never concerns many others. */
     static final int SUBJECTS_MAX = 32;
 
+    /** Or before its subjects are longer than this together, because one command may keep thousands of directories in memory. */
+    private static final int SUBJECT_BYTES_MAX = 4_096;
+
     static final int MESSAGES_MAX = 4_096;
 
     private static final char KIND = 'r';
@@ -43,6 +46,7 @@ final class RunDirectory extends IndexRow {
 
     private int[] starts = new int[1];
 
+    private int subjectBytes;
     private int length;
     private long bytes;
 
@@ -189,7 +193,8 @@ final class RunDirectory extends IndexRow {
     }
 
     boolean hasRoomFor(ByteString subject) {
-        return length < MESSAGES_MAX && (subjects.size() < SUBJECTS_MAX || subjects.contains(subject));
+        boolean fitsAnother = subjects.size() < SUBJECTS_MAX && subjectBytes + subject.size() <= SUBJECT_BYTES_MAX;
+        return length < MESSAGES_MAX && (fitsAnother || subjects.contains(subject));
     }
 
     /** Adds the next message. Returns whether it is the only one of its subject here. */
@@ -213,6 +218,7 @@ final class RunDirectory extends IndexRow {
             starts = Arrays.copyOf(starts, counts.length);
         }
         subjects.add(subject);
+        subjectBytes += subject.size();
         return subjects.size() - 1;
     }
 

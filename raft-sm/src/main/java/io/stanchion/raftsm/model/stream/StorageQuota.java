@@ -8,11 +8,14 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Storage;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.math.BigInteger;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Counts what the streams of each account store and reserve, and checks it against the replicated limits. Owned by the apply thread. */
 final class StorageQuota {
+    private static final long UNLIMITED = Long.MAX_VALUE;
+
     private final TreeMap<String, Totals> accounts = new TreeMap<>();
     private final Totals cluster = new Totals();
 
@@ -44,7 +47,7 @@ final class StorageQuota {
         private void add(Share share, int sign) {
             Sums sums = of(share.storage);
             sums.bytes += sign * share.bytes;
-            sums.reservedBytes += sign * share.reservedBytes;
+            sums.reserved = sums.reserved.add(BigInteger.valueOf(sign * share.reservedBytes));
             sums.idBytes += sign * share.idBytes;
             streams += sign;
         }
@@ -52,8 +55,18 @@ final class StorageQuota {
 
     private static final class Sums {
         private long bytes;
-        private long reservedBytes;
         private long idBytes;
+
+        /** Without a limit, each stream may reserve the largest number. */
+        private BigInteger reserved = BigInteger.ZERO;
+
+        private long reservedBytes() {
+            return reserved.bitLength() < Long.SIZE ? reserved.longValue() : UNLIMITED;
+        }
+
+        private boolean mayReserve(long moreBytes, long max) {
+            return max == UNLIMITED || moreBytes <= max - reservedBytes();
+        }
     }
 
     /** @param former null for a new stream; {@code present} is null for a deleted one */
@@ -82,8 +95,8 @@ final class StorageQuota {
         return AccountUsage.newBuilder()
                 .setMemory(totals.memory.bytes)
                 .setStorage(totals.file.bytes)
-                .setReservedMemory(totals.memory.reservedBytes)
-                .setReservedStorage(totals.file.reservedBytes)
+                .setReservedMemory(totals.memory.reservedBytes())
+                .setReservedStorage(totals.file.reservedBytes())
                 .setStreams(totals.streams);
     }
 
@@ -106,16 +119,23 @@ final class StorageQuota {
         long moreBytes = present == null
                 ? Math.max(1, wanted.getMaxBytes())
                 : Math.max(0, wanted.getMaxBytes()) - Math.max(0, present.getMaxBytes());
+        long accountMax = accountMax(own, storage);
+        long clusterMax = clusterMax(limits, storage);
+        boolean fits;
         if (moreBytes <= 0) {
-            return null;
+            // A stream that gives up its reservation keeps its messages. Repeating that must not fill the disk.
+            fits = moreBytes == 0
+                    || wanted.getMaxBytes() > 0
+                    || (totals.of(storage).bytes <= accountMax && cluster.of(storage).bytes <= clusterMax);
         } else if (streamMax >= 0 && wanted.getMaxBytes() > streamMax) {
             return JetStreamError.MAX_STREAM_BYTES_EXCEEDED.toProto();
-        } else if (moreBytes <= accountMax(own, storage) - totals.of(storage).reservedBytes
-                && moreBytes <= clusterMax(limits, storage) - cluster.of(storage).reservedBytes) {
-            return null;
+        } else {
+            fits = totals.of(storage).mayReserve(moreBytes, accountMax)
+                    && cluster.of(storage).mayReserve(moreBytes, clusterMax);
         }
-        return (storage == Storage.MEMORY ? JetStreamError.INSUFFICIENT_MEMORY : JetStreamError.INSUFFICIENT_STORAGE)
-                .toProto();
+        JetStreamError error =
+                storage == Storage.MEMORY ? JetStreamError.INSUFFICIENT_MEMORY : JetStreamError.INSUFFICIENT_STORAGE;
+        return fits ? null : error.toProto();
     }
 
     /** A stream with {@code max_bytes} has reserved its room, and that limit applies instead. */
@@ -138,12 +158,12 @@ final class StorageQuota {
 
     private static long accountMax(JetStreamAccountLimits own, Storage storage) {
         long max = storage == Storage.MEMORY ? own.getMaxMemory() : own.getMaxStorage();
-        return max < 0 ? Long.MAX_VALUE : max;
+        return max < 0 ? UNLIMITED : max;
     }
 
     private static long clusterMax(JetStreamLimits limits, Storage storage) {
         JetStreamSettings settings = limits.settings();
         long max = storage == Storage.MEMORY ? settings.getMaxMemoryBytes() : settings.getMaxStorageBytes();
-        return max <= 0 ? Long.MAX_VALUE : max;
+        return max <= 0 ? UNLIMITED : max;
     }
 }

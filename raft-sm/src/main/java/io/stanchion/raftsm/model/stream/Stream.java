@@ -217,9 +217,16 @@ public sealed class Stream permits ChannelStream {
     }
 
     private LongPredicate unneededOf(ByteString subject) {
-        return config.getRetention() == Retention.LIMITS
-                ? sequence -> false
-                : consumers.neededOf(subject).negate();
+        if (config.getRetention() == Retention.LIMITS) {
+            return sequence -> false;
+        }
+        Work work = streams.work();
+        work.spend(Work.ofMatching(subject, consumers.filterCount()));
+        LongPredicate isNeeded = consumers.neededOf(subject);
+        return sequence -> {
+            work.spend(consumers.count() / Work.CONSUMERS_PER_MESSAGE);
+            return !isNeeded.test(sequence);
+        };
     }
 
     /** Removes what is beyond the limits, as far as the work of this entry allows. Returns whether nothing is left. */
@@ -263,7 +270,7 @@ public sealed class Stream permits ChannelStream {
         }
     }
 
-    private void expireIds(EffectCollector out) {
+    void expireIds(EffectCollector out) {
         if (ids.expire(config.getDuplicateWindowNanos(), out.timeNanos())) {
             count();
             channel.changed();

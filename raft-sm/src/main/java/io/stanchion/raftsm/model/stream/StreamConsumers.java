@@ -24,6 +24,11 @@ public interface StreamConsumers {
             }
 
             @Override
+            public int filterCount() {
+                return 0;
+            }
+
+            @Override
             public @Nullable ApiError checkUpdate(StreamConfig wanted) {
                 return null;
             }
@@ -40,6 +45,9 @@ public interface StreamConsumers {
     LongPredicate neededOf(ByteString subject);
 
     int count();
+
+    /** The filters of all consumers. One without a filter counts once. */
+    int filterCount();
 
     /** Returns why the consumers do not allow this configuration, or null if they do. */
     @Nullable

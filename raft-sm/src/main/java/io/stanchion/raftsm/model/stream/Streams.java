@@ -1,9 +1,8 @@
 package io.stanchion.raftsm.model.stream;
 
-import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.PatternSet;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -24,6 +23,7 @@ import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -37,8 +37,8 @@ public final class Streams {
     /** The greatest first sequence. Leaves room for more messages than a stream can ever get. */
     private static final long FIRST_SEQUENCE_MAX = 1L << 62;
 
-    /** A check for overlapping subjects that needs more comparisons would hold up apply for too long. */
-    private static final long COMPARISONS_MAX = 10_000_000;
+    /** Spreads the bits of a time, whose lowest digits may always be the same. */
+    private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;
 
     private final ChangeLog changeLog;
     private final RunIndex runs;
@@ -185,20 +185,13 @@ public final class Streams {
     }
 
     private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, StreamConfig wanted) {
-        List<ByteString> subjects = List.copyOf(wanted.getSubjectsList().asByteStringList());
-        long comparisons = 0;
+        PatternSet subjects = PatternSet.of(wanted.getSubjectsList());
         for (Stream other : of(account)) {
-            List<String> taken = other == stream ? List.of() : other.config().getSubjectsList();
-            comparisons += (long) taken.size() * subjects.size();
-            if (comparisons > COMPARISONS_MAX) {
+            if (other != stream && subjects.overlapsAny(other.config().getSubjectsList())) {
+                return JetStreamError.SUBJECTS_OVERLAP.toProto();
+            } else if (subjects.isExhausted()) {
                 return JetStreamError.INVALID_CONFIG.with(
-                        "too many subjects in the streams of this account, use wildcards");
-            }
-            for (String text : taken) {
-                ByteString pattern = ByteString.copyFromUtf8(text);
-                if (subjects.stream().anyMatch(subject -> SubjectFilter.overlap(subject, pattern))) {
-                    return JetStreamError.SUBJECTS_OVERLAP.toProto();
-                }
+                        "too many subjects to compare in the streams of this account, use fewer");
             }
         }
         return null;
@@ -260,18 +253,32 @@ public final class Streams {
 
     /** Removes the messages beyond the limits of all streams, or asks for another tick. Returns whether nothing is left. */
     public boolean enforceLimits(EffectCollector out) {
+        if (!enforceInTurns(out)) {
+            out.add(new TrimUnfinished());
+            return false;
+        }
         long expiryNanos = Long.MAX_VALUE;
         for (Stream stream : byId.values()) {
-            if (!stream.enforce(out)) {
-                out.add(new TrimUnfinished());
-                return false;
-            }
             expiryNanos = Math.min(expiryNanos, stream.expiryNanos());
         }
         if (expiryNanos != Long.MAX_VALUE) {
             out.add(new MessageExpiresAt(expiryNanos));
         }
         return true;
+    }
+
+    /** Begins with another stream each time, and has work of its own. So neither a stream nor a command that always has work holds up the others. */
+    private boolean enforceInTurns(EffectCollector out) {
+        List<Stream> beyond = new ArrayList<>();
+        for (Stream stream : byId.values()) {
+            stream.expireIds(out);
+            if (stream.isBeyondLimits(out)) {
+                beyond.add(stream);
+            }
+        }
+        Collections.rotate(beyond, (int) ((out.timeNanos() * HASH_FACTOR) >>> Integer.SIZE));
+        work = Work.ofEntry();
+        return beyond.stream().allMatch(stream -> stream.enforce(out));
     }
 
     /** Tells a new leader which ticks the streams need. */

@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.model.stream;
 
+import com.google.protobuf.ByteString;
+
 /**
  * Limits how much one entry, or one step of a reader, does in the index, so that neither holds up apply for long. It counts rows and messages,
  * never cache misses or time, so all replicas stop at the same point.
@@ -12,6 +14,14 @@ public final class Work {
     static final int MESSAGE = 1;
     static final int SCANNED_ROW = 8;
     static final int ROW = 64;
+
+    /** Asking this many consumers about a message costs as much as looking at it. So does matching this many bytes with a filter. */
+    static final int CONSUMERS_PER_MESSAGE = 16;
+
+    private static final int MATCHED_BYTES_PER_MESSAGE = 128;
+
+    /** Each filter costs this many bytes besides those of the subject. */
+    private static final int FILTER_BYTES = 16;
 
     private static final long ENTRY_ROWS = 2_000;
     private static final long STEP_ROWS = 128;
@@ -35,6 +45,11 @@ public final class Work {
     /** For a reader with a read view. */
     public static Work unlimited() {
         return new Work(Long.MAX_VALUE);
+    }
+
+    /** The cost of matching a subject with this many filters. */
+    static long ofMatching(ByteString subject, int filters) {
+        return (long) filters * (FILTER_BYTES + subject.size()) / MATCHED_BYTES_PER_MESSAGE;
     }
 
     boolean isLeft() {

@@ -17,6 +17,9 @@ import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.jetstream.AccountUsage;
+import io.stanchion.proto.jetstream.ConsumerCommandReply;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PurgeProto;
@@ -24,6 +27,7 @@ import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamCommands.Message;
+import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
@@ -283,5 +287,114 @@ class StreamTest {
         CommandProto command = publish(1, i -> "");
 
         assertThat(BatchApplier.check(StreamCommands.entry(1, 1, command))).endsWith("a run with malformed records");
+    }
+
+    @Test
+    void shouldNotLetTheLargestReservationBlockOtherStreamsWithoutALimit() {
+        for (String name : List.of("T", "U", "V")) {
+            assertThat(errorOf(StreamCommands.create(named(name).setMaxBytes(Long.MAX_VALUE))))
+                    .isEmpty();
+        }
+        assertThat(state.streams().usage(ACCOUNT).getReservedStorage()).isEqualTo(Long.MAX_VALUE);
+
+        limitAccount(AccountLimits.UNLIMITED.toBuilder().setMaxStorage(1_000));
+
+        assertThat(errorOf(StreamCommands.create(config()))).isEqualTo("INSUFFICIENT_STORAGE");
+    }
+
+    private static StreamConfig.Builder named(String name) {
+        return config().setName(name).setSubjects(0, name + ".>");
+    }
+
+    private static CommandProto to(String name, CommandProto command) {
+        return command.toBuilder()
+                .setStream(command.getStream().toBuilder().setName(name))
+                .build();
+    }
+
+    @Test
+    void shouldNotLetAnAccountExceedItsLimitByReservingAgainAndAgain() {
+        limitAccount(AccountLimits.UNLIMITED.toBuilder().setMaxStorage(1_000));
+        List<String> errors = new ArrayList<>();
+        for (String name : List.of("T", "U")) {
+            apply(StreamCommands.create(named(name).setMaxBytes(1_000)));
+            apply(to(name, publish(20, i -> name + ".a")));
+            errors.add(errorOf(update(named(name))));
+        }
+
+        assertThat(errors).containsExactly("", "INSUFFICIENT_STORAGE");
+    }
+
+    @Test
+    void shouldExpireMessagesWhileAnOlderStreamAlwaysHasWork() {
+        apply(StreamCommands.create(named("T")));
+        apply(StreamCommands.create(config().setMaxAgeNanos(1)));
+        apply(to("T", publish(2 * MANY, i -> "T." + i)));
+        apply(publish(1, i -> "s.a"));
+
+        for (int limit = 100; limit > 90; limit--) {
+            nowNanos += 1_000_000;
+
+            apply(update(named("T").setMaxMsgsPerSubject(limit)));
+            apply(TICK);
+        }
+
+        assertThat(stream().content().messages()).isZero();
+    }
+
+    @Test
+    void shouldKeepFewLongSubjectsInOneRow() {
+        apply(StreamCommands.create(config()));
+        apply(publish(8, i -> "s." + "x".repeat(2_000) + i));
+
+        assertThat(stream().content().run(1).length()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldChargeForTheTokensOfSubjects() {
+        long flat = MemoryCost.ofStream(
+                config().setSubjects(0, "ax".repeat(200) + "a").build());
+        long deep = MemoryCost.ofStream(
+                config().setSubjects(0, "a.".repeat(200) + "a").build());
+
+        assertThat(deep - flat).isGreaterThan(200 * 100);
+    }
+
+    private ConsumerCommandReply putConsumer(String name, int filters) {
+        ConsumerConfig.Builder config = ConsumerConfig.newBuilder();
+        IntStream.range(0, filters).forEach(i -> config.addFilterSubjects("s.wanted." + i));
+        CommandProto put = CommandProto.newBuilder()
+                .setPutConsumer(PutConsumerProto.newBuilder()
+                        .setAccount(ACCOUNT)
+                        .setStream(NAME)
+                        .setName(name)
+                        .setConfig(config))
+                .build();
+        BatchApplier.Result result = BatchApplier.apply(1, ++index, StreamCommands.entry(index, nowNanos, put), state);
+        store.write(state.drainChanges());
+        return StreamCommands.replyOf(result).getConsumer();
+    }
+
+    @Test
+    void shouldLimitTheFiltersOfAStream() {
+        apply(StreamCommands.create(config()));
+        IntStream.range(0, 16)
+                .forEach(i ->
+                        assertThat(putConsumer("C" + i, 1_024).getCreated()).isTrue());
+
+        assertThat(putConsumer("D", 100).hasError()).isTrue();
+        assertThat(putConsumer("D", 1).getCreated()).isTrue();
+    }
+
+    @Test
+    void shouldMatchManySubjectsWithManyFiltersInSeveralEntries() {
+        apply(StreamCommands.create(config().setRetention(StreamConfig.Retention.INTEREST)));
+        putConsumer("C", 1_024);
+
+        apply(publish(2_000, i -> i == 1_999 ? "s.wanted.1" : "s.other." + i));
+
+        assertThat(tickUntilFinished()).isGreaterThan(1);
+        assertThat(stream().content().messages()).isOne();
+        assertThat(stream().content().first()).isEqualTo(2_000);
     }
 }

@@ -53,6 +53,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     private final MessageReader reader;
     private final JetStreamConsumers consumers;
     private final PageLoader loader;
+    private final ScanQueue scans;
     private final LargeDeliveries large;
     private final ViewLookups views;
     private final Outbox.PageBuffer buffer = new Outbox.PageBuffer();
@@ -92,6 +93,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
         reader = leader.reader;
         consumers = new JetStreamConsumers(leader.dispatchers, term.number(), leader.clocks::logNanos, this);
         loader = new PageLoader(reader, leader.mailbox, this::onLoaded);
+        scans = new ScanQueue(loader.threads(), leader.mailbox);
         large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, this::schedule);
         views = new ViewLookups(
                 ports.streams(), loader.threads(), leader.mailbox, new SkippedMessages(leader.dispatchers));
@@ -135,6 +137,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     }
 
     public void close() {
+        scans.close();
         loader.close();
     }
 
@@ -257,12 +260,13 @@ public final class JetStreamDeliveries implements JetStreamSink {
         scheduled.remove(member);
         loading.remove(member);
         loader.cancel(member);
+        scans.cancel(member);
     }
 
     /** A failure is reported by the leader's thread, as for any message that cannot be read. */
     @Override
-    public void scan(ScanRequest request, Consumer<ScanResult> onResult) {
-        loader.threads().execute(() -> {
+    public void scan(long member, ScanRequest request, Runnable onStarted, Consumer<ScanResult> onResult) {
+        scans.add(request.channelId(), member, onStarted, () -> {
             try {
                 ScanResult result = ports.streams()
                         .readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content));

@@ -47,6 +47,13 @@ public final class JetStreamBlock {
     static final Setting<Long> MAX_MEMORY =
             size("max_memory_store max_mem_store max_mem", "bytes of all memory streams, -1 for no limit");
     static final Setting<Long> MAX_FILE = size("max_file_store max_file", "bytes of all file streams, -1 for no limit");
+    static final Setting<Boolean> ALLOW_STEP_DOWN = Setting.of(
+            Section.JETSTREAM,
+            ReloadScope.LEADER,
+            "allow_step_down",
+            ValueTypes.BOOL,
+            false,
+            "step-down requests of clients move the leader of the whole cluster");
     static final Setting<Integer> MAX_ACK_PENDING =
             limit("max_ack_pending", ValueTypes.count(0, Integer.MAX_VALUE), 0, "of each consumer, 0 for no limit");
     static final Setting<Integer> MAX_REQUEST_BATCH = limit(
@@ -61,6 +68,7 @@ public final class JetStreamBlock {
             EXPOSE,
             MAX_MEMORY,
             MAX_FILE,
+            ALLOW_STEP_DOWN,
             MAX_ACK_PENDING,
             MAX_REQUEST_BATCH,
             DUPLICATE_WINDOW);
@@ -205,7 +213,7 @@ public final class JetStreamBlock {
         if (hasGlobalAccountOnly(values)) {
             settings.addAccounts(AccountLimits.UNLIMITED.toBuilder().setAccount(Account.GLOBAL));
         }
-        return new JetStreamConfig(settings.build());
+        return new JetStreamConfig(settings.build(), values.get(ALLOW_STEP_DOWN));
     }
 
     private static long replicatedSize(long configured) {

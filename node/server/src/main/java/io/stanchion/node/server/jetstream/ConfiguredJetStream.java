@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfiguredJetStream {
     private final Consumer<String> onJwtChanged;
     private volatile JetStreamSettings settings;
+    private volatile boolean allowsStepDown;
 
     /** Null unless the node is in operator mode. */
     private volatile @Nullable AccountJwtCache jwts;
@@ -24,6 +25,7 @@ final class ConfiguredJetStream {
     /** @param onJwtChanged receives the key of an account, on any thread */
     ConfiguredJetStream(JetStreamConfig config, Consumer<String> onJwtChanged) {
         this.settings = config.settings();
+        this.allowsStepDown = config.allowsStepDown();
         this.onJwtChanged = onJwtChanged;
     }
 
@@ -31,6 +33,7 @@ final class ConfiguredJetStream {
     void reconfigure(JetStreamConfig changed) {
         if (changed.isOn()) {
             settings = changed.settings().toBuilder().setDomain(domain()).build();
+            allowsStepDown = changed.allowsStepDown();
         }
     }
 
@@ -41,6 +44,10 @@ final class ConfiguredJetStream {
             changed.listen(onJwtChanged);
         }
         jwts = changed;
+    }
+
+    boolean allowsStepDown() {
+        return allowsStepDown;
     }
 
     String domain() {

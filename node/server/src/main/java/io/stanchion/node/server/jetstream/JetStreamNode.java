@@ -70,7 +70,7 @@ public final class JetStreamNode implements AutoCloseable {
         this.catalog = new StreamCatalog(configured::isEnabledIn, this::newService);
         this.group = new RaftGroupInfo(
                 config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
-        this.queries = new LeaderQueries(parts, catalog, group);
+        this.queries = new LeaderQueries(parts, catalog, group, configured);
         this.server = new CallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
         this.calls = new CallForwarder(
                 parts.calls(),

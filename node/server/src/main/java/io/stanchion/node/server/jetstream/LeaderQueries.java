@@ -37,10 +37,12 @@ final class LeaderQueries implements LeaderWork {
     private final Leadership leadership;
     private final StreamCatalog catalog;
     private final RaftGroupInfo group;
+    private final ConfiguredJetStream configured;
     private final BiConsumer<String, Throwable> onFault;
     private volatile long leadingSinceNanos;
 
-    LeaderQueries(JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group) {
+    LeaderQueries(JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group, ConfiguredJetStream configured) {
+        this.configured = configured;
         this.machine = parts.machine();
         this.leadership = parts.leadership();
         this.catalog = catalog;
@@ -167,6 +169,10 @@ final class LeaderQueries implements LeaderWork {
     }
 
     private QueryReply stepDown(String preferred) {
+        if (group.nodeCount() > 1 && !configured.allowsStepDown()) {
+            return failure(
+                    JetStreamError.NOT_SUPPORTED.with("without the setting jetstream.allow_step_down, a step-down"));
+        }
         boolean isTooSoon = group.nodeCount() > 1 && System.nanoTime() - leadingSinceNanos < STEP_DOWN_PAUSE_NANOS;
         ApiError error = isTooSoon ? JetStreamError.UNAVAILABLE.toProto() : group.stepDown(preferred);
         return error == null ? QueryReply.getDefaultInstance() : failure(error);
