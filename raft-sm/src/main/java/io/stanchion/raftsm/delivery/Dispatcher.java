@@ -208,10 +208,11 @@ final class Dispatcher {
         return Math.max(maybeDeliveredUntil, prefetch.maybeDeliveredUntil());
     }
 
-    /** Moves the member at the head to the end, for round robin. */
-    void rotate(Member chosen) {
-        if (members.size() > 1 && members.get(0) == chosen) {
-            members.add(members.remove(0));
+    /** Moves the member at the head to the end, for round robin. A member on demand may wait there for ever, so it is passed. */
+void rotate(Member chosen) {
+int head = members.get(0).demand != null && members.get(0) != chosen ? 1 : 0;
+if (members.size() > 1 && members.get(head) == chosen) {
+members.add(members.remove(head));
         }
     }
 
