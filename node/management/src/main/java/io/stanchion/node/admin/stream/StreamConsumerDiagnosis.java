@@ -82,6 +82,7 @@ public final class StreamConsumerDiagnosis {
         diagnosis.explainClients();
         diagnosis.explainPending();
         diagnosis.explainExhausted();
+        diagnosis.explainChannel();
         return String.join(" ", diagnosis.sentences);
     }
 
@@ -219,6 +220,15 @@ public final class StreamConsumerDiagnosis {
                             consumer.config().getMaxDeliver(),
                             activity.getLastExhausted()));
             suggestGet(activity.getLastExhausted());
+        }
+    }
+
+    private void explainChannel() {
+        String channel = consumer.stream().config().getChannel();
+        if (!channel.isEmpty()) {
+            say(
+                    "This stream is the channel %s, so clients of NATS Streaming may use the consumer too; \"stanchion durables\" shows them."
+                            .formatted(channel));
         }
     }
 
