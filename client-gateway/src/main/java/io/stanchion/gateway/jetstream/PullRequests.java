@@ -80,7 +80,7 @@ final class PullRequests {
                         .setPull(pull))
                 .build();
         Subject subject = request.subject();
-        Runnable send = () -> context.leader().call(call, reply -> onEnded(inbox, subject, reply));
+        Runnable send = () -> context.leader().call(call, reply -> onEnded(inbox, subject, call.getConsumer().getPull(), reply));
         AckBatch.sendAll();
         if (pull.getNoWait()) {
             context.resources().publishers().afterSilentPublishes(request, send);
@@ -105,10 +105,13 @@ final class PullRequests {
                 .setIdleHeartbeatNanos(Names.duration(options.number("idle_heartbeat")));
     }
 
-    /** All clients pull again after a change of leadership. */
-    private void onEnded(ReplyAddress inbox, Subject subject, LeaderReply reply) {
+    /**
+ * Clients pull again after a change of leadership. Without the two headers, which nats-server omits, jnats does so only after it has missed
+ * heartbeats for a minute. Only the former leader knew the rest of the request, so the headers have all of it.
+ */
+private void onEnded(ReplyAddress inbox, Subject subject, PullRequest pull, LeaderReply reply) {
         if (reply.getFailure() != LeaderReply.Failure.NONE) {
-            responses.sendStatus(inbox, "409 Leadership Change");
+            responses.sendStatus(inbox, "409 Leadership Change\r\nNats-Pending-Messages: " + pull.getBatch() + "\r\nNats-Pending-Bytes: " + pull.getMaxBytes());
         } else if (reply.getConsumer().getNoResponders()) {
             responses.sendNoResponders(inbox, subject);
         }
