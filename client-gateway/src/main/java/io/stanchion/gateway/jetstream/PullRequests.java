@@ -80,7 +80,8 @@ final class PullRequests {
                         .setPull(pull))
                 .build();
         Subject subject = request.subject();
-        Runnable send = () -> context.leader().call(call, reply -> onEnded(inbox, subject, call.getConsumer().getPull(), reply));
+        Runnable send = () -> context.leader()
+                .call(call, reply -> onEnded(inbox, subject, call.getConsumer().getPull(), reply));
         AckBatch.sendAll();
         if (pull.getNoWait()) {
             context.resources().publishers().afterSilentPublishes(request, send);
@@ -106,12 +107,15 @@ final class PullRequests {
     }
 
     /**
- * Clients pull again after a change of leadership. Without the two headers, which nats-server omits, jnats does so only after it has missed
- * heartbeats for a minute. Only the former leader knew the rest of the request, so the headers have all of it.
- */
-private void onEnded(ReplyAddress inbox, Subject subject, PullRequest pull, LeaderReply reply) {
+     * Clients pull again after a change of leadership. Without the two headers, which nats-server omits, jnats does so only after it has missed
+     * heartbeats for a minute. Only the former leader knew the rest of the request, so the headers have all of it.
+     */
+    private void onEnded(ReplyAddress inbox, Subject subject, PullRequest pull, LeaderReply reply) {
         if (reply.getFailure() != LeaderReply.Failure.NONE) {
-            responses.sendStatus(inbox, "409 Leadership Change\r\nNats-Pending-Messages: " + pull.getBatch() + "\r\nNats-Pending-Bytes: " + pull.getMaxBytes());
+            responses.sendStatus(
+                    inbox,
+                    "409 Leadership Change\r\nNats-Pending-Messages: " + pull.getBatch() + "\r\nNats-Pending-Bytes: "
+                            + pull.getMaxBytes());
         } else if (reply.getConsumer().getNoResponders()) {
             responses.sendNoResponders(inbox, subject);
         }

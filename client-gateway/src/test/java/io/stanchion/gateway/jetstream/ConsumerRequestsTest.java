@@ -128,7 +128,9 @@ class ConsumerRequestsTest {
 
         js.replied(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.LEADER_CHANGED));
 
-        assertThat(js.answers).containsExactly("NATS/1.0 409 Leadership Change\r\nNats-Pending-Messages: 2\r\nNats-Pending-Bytes: 0\r\n\r\n");
+        assertThat(js.answers)
+                .containsExactly(
+                        "NATS/1.0 409 Leadership Change\r\nNats-Pending-Messages: 2\r\nNats-Pending-Bytes: 0\r\n\r\n");
         assertThat(js.recipients).containsExactly(Recipient.ofJetStream(ann.login(), true));
         assertThat(requests().get(0).getPull().getRequester().getExclusive()).isTrue();
     }

@@ -209,10 +209,10 @@ final class Dispatcher {
     }
 
     /** Moves the member at the head to the end, for round robin. A member on demand may wait there for ever, so it is passed. */
-void rotate(Member chosen) {
-int head = members.get(0).demand != null && members.get(0) != chosen ? 1 : 0;
-if (members.size() > 1 && members.get(head) == chosen) {
-members.add(members.remove(head));
+    void rotate(Member chosen) {
+        int head = members.get(0).demand != null && members.get(0) != chosen ? 1 : 0;
+        if (members.size() > 1 && members.get(head) == chosen) {
+            members.add(members.remove(head));
         }
     }
 

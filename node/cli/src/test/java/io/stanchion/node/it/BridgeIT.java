@@ -216,10 +216,10 @@ class BridgeIT {
             puller.ack(pulled.get(1), "-NAK");
 
             JetStreamInbox rest = puller.ask(next, "{'batch':3}");
-List<JetStreamFrame> unacknowledged = rest.next(2);
-assertThat(sequencesOf(unacknowledged)).containsExactlyInAnyOrder(2L, 4L);
-puller.ack(unacknowledged.get(0), "+ACK"); // the window is that of the former subscriber
-assertThat(rest.next().sequence()).isEqualTo(5);
+            List<JetStreamFrame> unacknowledged = rest.next(2);
+            assertThat(sequencesOf(unacknowledged)).containsExactlyInAnyOrder(2L, 4L);
+            puller.ack(unacknowledged.get(0), "+ACK"); // the window is that of the former subscriber
+            assertThat(rest.next().sequence()).isEqualTo(5);
             assertThat(again).isSubsetOf(2L, 4L);
         }
     }
@@ -255,36 +255,42 @@ assertThat(rest.next().sequence()).isEqualTo(5);
     }
 
     @Test
-@Soak
-void shouldKeepGapsViewsAndSharedPositionsThroughARestart() throws Exception {
-try (JetStreamServer server = new JetStreamServer.Nodes(TestCluster.startWith(EXPOSED, 1));
- JetStreamClient client = new JetStreamClient(server)) {
-client.api("STREAM.CREATE.V", "'name':'V','subjects':['open.v.>']").succeeds();
-String next = JetStreamClient.API + "CONSUMER.MSG.NEXT.open:kept.q:d:g";
-try (RawStanClient before = new RawStanClient(client.port(), cluster.clusterId())) {
-RawSession old = session(before, "before");
-old.subscribe("open.kept", BridgeIT::inGroup).close();
-old.subscribe("open.v.a", BridgeIT::inGroup).close();
-old.publish("open.kept", "1", "2", "3", "4");
-old.close();
-}
-client.store("open.v.b", "open.v.a", "open.v.a", "open.v.b", "open.v.a");
-client.api("STREAM.MSG.DELETE.V", "'seq':3").succeeds();
-client.api("STREAM.MSG.DELETE.open:kept", "'seq':3").succeeds();
-client.ack(client.ask(next, "{'batch':2}").receives(1, 2).get(0), "+ACK");
+    @Soak
+    void shouldKeepGapsViewsAndSharedPositionsThroughARestart() throws Exception {
+        try (JetStreamServer server = new JetStreamServer.Nodes(TestCluster.startWith(EXPOSED, 1));
+                JetStreamClient client = new JetStreamClient(server)) {
+            client.api("STREAM.CREATE.V", "'name':'V','subjects':['open.v.>']").succeeds();
+            String next = JetStreamClient.API + "CONSUMER.MSG.NEXT.open:kept.q:d:g";
+            try (RawStanClient before = new RawStanClient(client.port(), cluster.clusterId())) {
+                RawSession old = session(before, "before");
+                old.subscribe("open.kept", BridgeIT::inGroup).close();
+                old.subscribe("open.v.a", BridgeIT::inGroup).close();
+                old.publish("open.kept", "1", "2", "3", "4");
+                old.close();
+            }
+            client.store("open.v.b", "open.v.a", "open.v.a", "open.v.b", "open.v.a");
+            client.api("STREAM.MSG.DELETE.V", "'seq':3").succeeds();
+            client.api("STREAM.MSG.DELETE.open:kept", "'seq':3").succeeds();
+            client.ack(client.ask(next, "{'batch':2}").receives(1, 2).get(0), "+ACK");
 
-client.restartServer();
+            client.restartServer();
 
-try (RawStanClient after = new RawStanClient(client.port(), cluster.clusterId())) {
-RawSession resumed = session(after, "after");
-assertThat(sequences(resumed.subscribe("open.kept", BridgeIT::inGroup).take(2))).containsExactlyInAnyOrder(2L, 4L);
-assertThat(sequences(resumed.subscribe("open.kept", BridgeIT::fromStart).take(3))).containsExactly(1L, 2L, 4L);
-assertThat(sequences(resumed.subscribe("open.v.a", BridgeIT::inGroup).take(2))).containsExactly(2L, 5L);
-}
-}
-}
+            try (RawStanClient after = new RawStanClient(client.port(), cluster.clusterId())) {
+                RawSession resumed = session(after, "after");
+                assertThat(sequences(resumed.subscribe("open.kept", BridgeIT::inGroup)
+                                .take(2)))
+                        .containsExactlyInAnyOrder(2L, 4L);
+                assertThat(sequences(resumed.subscribe("open.kept", BridgeIT::fromStart)
+                                .take(3)))
+                        .containsExactly(1L, 2L, 4L);
+                assertThat(sequences(
+                                resumed.subscribe("open.v.a", BridgeIT::inGroup).take(2)))
+                        .containsExactly(2L, 5L);
+            }
+        }
+    }
 
-@Test
+    @Test
     void shouldShowAChannelInsideAStreamAsAView() throws IOException {
         js.api("STREAM.CREATE.VIEWED", "'name':'VIEWED','subjects':['open.viewed.>']")
                 .succeeds();

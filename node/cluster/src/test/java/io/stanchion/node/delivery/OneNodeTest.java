@@ -110,21 +110,18 @@ class OneNodeTest {
                 return machine.state().sessionTable().heartbeatInbox(clientId);
             }
         };
-        new StanService(
-                        new StanSubjects("c", StanSubjects.DISCOVER_PREFIX),
-                        new StanContext(
-                                router,
-                                requests,
-                                timers,
-                                machine,
-                                acks,
-                                sessions,
-                                inbox -> null,
-                                channel -> List.of(),
-                                ExposedChannels.NONE,
-                                () -> true),
-                        new StanCounters())
-                .start();
+        StanContext context = new StanContext(
+                router,
+                requests,
+                timers,
+                machine,
+                acks,
+                sessions,
+                inbox -> null,
+                channel -> List.of(),
+                ExposedChannels.NONE,
+                () -> true);
+        new StanService(new StanSubjects("c", StanSubjects.DISCOVER_PREFIX), context, new StanCounters()).start();
         router.subscribe(Subject.of(REPLY), null, Scope.CLUSTER, message -> {
             order.add("reply");
             return wire.add(ByteBufUtil.getBytes(message.content()));
