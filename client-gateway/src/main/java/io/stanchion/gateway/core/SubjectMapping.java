@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubjectMapping {
     private static final Pattern NUMBERED =
-            Pattern.compile("\\$(\\d{1,4})|\\{\\{\\s*wildcard\\s*\\(\\s*(\\d{1,4})\\s*\\)\\s*}}");
+            Pattern.compile("\\$(\\d{1,4})|\\{\\{\\s*[wW]ildcard\\s*\\(\\s*(\\d{1,4})\\s*\\)\\s*}}");
 
     private final Subject source;
     private final Subject target;
@@ -38,6 +38,15 @@ public final class SubjectMapping {
      * @throws IllegalArgumentException if the wildcards do not correspond, or if source or target is not a valid subject
      */
     public static SubjectMapping of(String source, String target) {
+return of(source, target, true);
+}
+
+/** As {@link #of}, but the target may leave out a {@code *} of the source. The result cannot be {@link #reversed}. */
+public static SubjectMapping oneWay(String source, String target) {
+return of(source, target, false);
+}
+
+private static SubjectMapping of(String source, String target, boolean needsAll) {
         if (Math.max(Subject.of(source).tokenCount(), Subject.of(target).tokenCount()) > Subject.PATTERN_TOKENS_MAX) {
             throw new IllegalArgumentException("has more than " + Subject.PATTERN_TOKENS_MAX + " tokens");
         }
@@ -60,12 +69,12 @@ public final class SubjectMapping {
         }
         Subject from = Subject.of(source);
         Subject to = Subject.of(String.join(".", plain));
-        boolean areAllUsed = origins.containsAll(wildcards)
-                && origins.stream().filter(origin -> origin >= 0).count() == wildcards.size();
+        List<Integer> used = origins.stream().filter(origin -> origin >= 0).toList();
+boolean correspond = used.stream().distinct().count() == used.size() && (!needsAll || used.containsAll(wildcards));
         if (!from.isPattern() || !to.isPattern()) {
             throw new IllegalArgumentException("is not a subject");
         }
-        if (!areAllUsed || source.endsWith(">") != target.endsWith(">")) {
+        if (!correspond || source.endsWith(">") != target.endsWith(">")) {
             throw new IllegalArgumentException("must have the same wildcards as the subject, each once");
         }
         return new SubjectMapping(

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.jetstream.reply.StoredHeaders;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
@@ -23,8 +24,6 @@ import java.util.Objects;
 
 /** Answers direct gets with the stored message or a status. Works on the threads that bring the request and the leader's reply. Thread-safe. */
 final class DirectGets {
-    private static final ByteString NO_HEADERS = ByteString.copyFromUtf8("NATS/1.0\r\n");
-    private static final ByteString END_OF_HEADERS = ByteString.copyFromUtf8("\r\n\r\n");
     private static final String BAD_REQUEST = "408 Bad Request";
     private static final String OVERLOADED = "429 Too Many Requests";
 
@@ -121,22 +120,12 @@ final class DirectGets {
 
     /** The connection of the client limits the small messages that wait for it. A large one must reserve its memory. */
     private void send(Get get, StoredMessage message) {
-        ByteString headers = get.selection.withHeaders() ? headersOf(get.stream, message) : ByteString.EMPTY;
+        ByteString headers = get.selection.withHeaders() ? StoredHeaders.withPlace(get.stream, message, "") : ByteString.EMPTY;
         int bytes = headers.size() + message.getData().size();
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX && !get.charge.tryResize(bytes)) {
             responses.sendStatus(get.replyTo, OVERLOADED);
         } else {
             responses.sendMessage(get.replyTo, headers.size(), headers.concat(message.getData()), get.charge);
         }
-    }
-
-    /** A publisher can send any bytes as headers. They are left out unless they end like a header block. */
-    private static ByteString headersOf(String stream, StoredMessage message) {
-        ByteString stored = message.getHeaders();
-        return (stored.endsWith(END_OF_HEADERS) ? stored.substring(0, stored.size() - 2) : NO_HEADERS)
-                .concat(ByteString.copyFromUtf8("Nats-Stream: " + stream + "\r\nNats-Subject: "))
-                .concat(message.getSubject())
-                .concat(ByteString.copyFromUtf8("\r\nNats-Sequence: " + message.getSequence() + "\r\nNats-Time-Stamp: "
-                        + Times.format(message.getTimeNanos()) + "\r\n\r\n"));
     }
 }

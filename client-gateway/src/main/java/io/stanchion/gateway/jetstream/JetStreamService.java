@@ -100,7 +100,12 @@ public final class JetStreamService implements AutoCloseable {
         advisories.publish(advisory);
     }
 
-    /** The API requests that this node has received. Pulls and direct gets do not count. */
+    /** @param config of a stream with {@code republish} */
+public Republication newRepublication(StreamConfig config) {
+return new Republication(context, responses, config);
+}
+
+/** The API requests that this node has received. Pulls and direct gets do not count. */
     public long requests() {
         return api.counters().requests();
     }

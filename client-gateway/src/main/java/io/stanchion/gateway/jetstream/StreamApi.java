@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.proto.jetstream.SourceInfo;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.jetstream.config.Names;
 import io.stanchion.gateway.jetstream.config.StreamRules;
@@ -84,7 +85,7 @@ final class StreamApi {
 
     /** As in nats-server, a single node reports no cluster in these replies. */
     private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
-        StreamInfo info = StreamInfo.newBuilder()
+        StreamInfo info = withOrigins(config)
                 .setConfig(config.toBuilder().mergeFrom(reply.getLimits()))
                 .setCreatedNanos(reply.getCreatedNanos())
                 .setState(reply.getState())
@@ -96,7 +97,14 @@ final class StreamApi {
                 call.context().domain());
     }
 
-    static void info(ApiCall call) throws ApiException {
+    /** The reply of the log does not say how far the origins are copied. */
+private static StreamInfo.Builder withOrigins(StreamConfig config) {
+StreamInfo.Builder info = StreamInfo.newBuilder();
+config.getSourcesList().forEach(source -> info.addSourcesBuilder().setSource(source));
+return config.hasMirror() ? info.setMirror(SourceInfo.newBuilder().setSource(config.getMirror())) : info;
+}
+
+static void info(ApiCall call) throws ApiException {
         FlatJson options = call.options();
         String filter = Names.filterOf(options, "subjects_filter");
         StreamQuery.Builder query = StreamQuery.newBuilder().setDeletedDetails(options.flag("deleted_details"));

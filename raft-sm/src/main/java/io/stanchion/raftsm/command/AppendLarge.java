@@ -20,7 +20,7 @@ import io.stanchion.raftsm.model.row.ChunkedData;
  */
 public record AppendLarge(UploadProto upload, Message message) implements Command {
     /** A command that can store a large message. */
-    public sealed interface Message permits Append, ImportMessages, Publish {
+    public sealed interface Message permits Append, Copy, ImportMessages, Publish {
         ByteString records();
 
         /** The same command with other records. */

@@ -15,6 +15,7 @@ public sealed interface Command
                 PurgeStream,
                 DeleteMessage,
                 Publish,
+Copy,
                 Ack,
                 OpenSession,
                 CloseSession,

@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.command.apply.ApplyContext;
@@ -25,6 +27,9 @@ public record DeleteStream(String account, String name) implements Command {
             state.deleteChannel(stream.channel(), out);
         } else {
             state.deleteStream(stream, out);
+if (!StreamSources.of(stream.config()).isEmpty()) {
+out.add(new TrimUnfinished()); // its origins may have kept messages for it
+}
         }
         return StreamReplies.of(StreamReply.getDefaultInstance(), out);
     }

@@ -40,7 +40,7 @@ public record Publish(
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         Stream stream = state.streams().get(account, name);
-        if (stream == null) {
+        if (stream == null || stream.config().hasMirror()) { // the gateway has known an earlier stream of this name
             return StreamReplies.NOT_FOUND;
         } else if (stream.config().getSealed()) {
             return StreamReplies.SEALED;

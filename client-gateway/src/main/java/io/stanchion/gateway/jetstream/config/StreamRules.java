@@ -80,7 +80,6 @@ public final class StreamRules {
     }
 
     private StreamConfig complete(StreamConfig.Builder config) throws ApiException {
-        refuseCopying(config);
         invalidIf(
                 Names.bytes(config.getDescription()) > Names.DESCRIPTION_BYTES_MAX,
                 "stream description is too long, maximum allowed is " + Names.DESCRIPTION_BYTES_MAX);
@@ -91,17 +90,11 @@ public final class StreamRules {
         completeDurations(config);
         checkPolicies(config);
         completeSubjects(config);
+CopyRules.check(config.build(), user);
         refuseIf(
                 config.getNumReplicas() > nodes,
                 nodes == 1 ? JetStreamError.REPLICAS_NOT_SUPPORTED : JetStreamError.NO_PEERS);
         return config.build();
-    }
-
-    private static void refuseCopying(StreamConfig.Builder config) throws ApiException {
-        refuseIf(config.hasMirror(), JetStreamError.NOT_SUPPORTED, "mirror");
-        refuseIf(config.getSourcesCount() > 0, JetStreamError.NOT_SUPPORTED, "sources");
-        refuseIf(config.hasRepublish(), JetStreamError.NOT_SUPPORTED, "republish");
-        refuseIf(config.hasSubjectTransform(), JetStreamError.NOT_SUPPORTED, "subject_transform");
     }
 
     private static void completeLimits(StreamConfig.Builder config) throws ApiException {

@@ -76,7 +76,7 @@ final class PendingMessage implements StreamPublication, Runnable {
                 : stream.command();
         this.largeData =
                 isLarge ? content.retainedSlice(content.readerIndex() + message.headerBytes(), dataBytes) : null;
-        this.record = recordOf(message, isLarge ? 0 : dataBytes);
+        this.record = recordOf(message, stream.transform(subject), isLarge ? 0 : dataBytes);
         this.recordBytes = record.length;
         this.overheadBytes = stream.fullName().length()
                 + (ackTo == null ? 0 : ackTo.subject().length())
@@ -84,9 +84,8 @@ final class PendingMessage implements StreamPublication, Runnable {
     }
 
     /** The only copy of the payload before the one into the log entry. */
-    private static byte[] recordOf(Message message, int dataBytes) {
-        ByteBuf content = message.content();
-        Subject subject = message.subject();
+    private static byte[] recordOf(Message message, Subject subject, int dataBytes) {
+ByteBuf content = message.content();
         int headerBytes = message.headerBytes();
         byte[] record = new byte[StreamRecords.length(subject.length(), headerBytes, dataBytes)];
         int position = 0;

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.jetstream.publish;
 
+import io.stanchion.gateway.jetstream.config.Transform;
+import io.stanchion.proto.jetstream.SubjectTransform;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
@@ -30,6 +32,7 @@ public final class StreamCapture implements Subscriber {
     private final String fullName;
     private final PubAcks acks;
     private volatile boolean noAck;
+private volatile Transform transform = Transform.of(SubjectTransform.getDefaultInstance());
     private volatile boolean hasChangedSubjects;
     private List<String> subjects = List.of();
 
@@ -50,6 +53,7 @@ public final class StreamCapture implements Subscriber {
         }
         subjects = config.getSubjectsList();
         noAck = config.getNoAck();
+transform = Transform.of(config.getSubjectTransform());
     }
 
     PublishContext context() {
@@ -64,7 +68,12 @@ public final class StreamCapture implements Subscriber {
         return fullName;
     }
 
-    PubAcks acks() {
+    /** The subject under which a message is stored. */
+Subject transform(Subject published) {
+return transform.apply(published);
+}
+
+PubAcks acks() {
         return acks;
     }
 

@@ -31,7 +31,11 @@ public final class Headers {
                 content.readerIndex(), Math.min(message.headerBytes(), BYTES_MAX), StandardCharsets.ISO_8859_1);
     }
 
-    /** Whether the request asks for an API level that this server does not have. */
+    public Headers(ByteString stored) {
+block = stored.toString(StandardCharsets.ISO_8859_1);
+}
+
+/** Whether the request asks for an API level that this server does not have. */
     public static boolean requireLaterApi(Message request) {
         if (request.headerBytes() == 0) {
             return false;

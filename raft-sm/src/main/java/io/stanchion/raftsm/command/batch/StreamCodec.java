@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command.batch;
 
+import io.stanchion.raftsm.command.Copy;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishProto;
@@ -23,7 +24,7 @@ final class StreamCodec {
             return "a stream without a name, or of an invalid account";
         }
         return switch (command.getActionCase()) {
-            case PUBLISH -> Publish.check(command.getPublish());
+            case PUBLISH -> command.getPublish().hasCopy() ? Copy.check(command.getPublish()) : Publish.check(command.getPublish());
             case CREATE -> check(command.getName(), command.getCreate());
             case UPDATE -> check(command.getName(), command.getUpdate());
             case DELETE, PURGE, DELETE_MESSAGE -> "";
@@ -43,7 +44,7 @@ final class StreamCodec {
             case PUBLISH -> {
                 PublishProto run = command.getPublish();
                 yield CommandCodec.withUpload(
-                        proto, new Publish(account, name, ownerOf(command), run.getRecords(), run.getConditionsList()));
+                        proto, run.hasCopy() ? new Copy(account, name, run, run.getRecords()) : new Publish(account, name, ownerOf(command), run.getRecords(), run.getConditionsList()));
             }
             case CREATE -> new CreateStream(account, command.getCreate(), ownerOf(command));
             case UPDATE -> new UpdateStream(account, command.getUpdate());

@@ -46,7 +46,10 @@ final class ContentEditor {
     /** The run that is being appended. */
     private @Nullable OpenRun open;
 
-    private record Removal(RunDirectory run, BitSet offsets) {}
+    /** Of the messages that are appended. */
+private long timestampNanos;
+
+private record Removal(RunDirectory run, BitSet offsets) {}
 
     /** Collects the records of a run. Usually they are one slice of the command. */
     private static final class OpenRun {
@@ -87,6 +90,7 @@ final class ContentEditor {
         this.out = out;
         content = stream.content();
         index = content.index;
+timestampNanos = out.timeNanos();
     }
 
     StreamContent content() {
@@ -113,7 +117,17 @@ final class ContentEditor {
         return row;
     }
 
-    /**
+    /** Gives the next message a sequence after the last one, and a timestamp. Sequences that are left out become holes. */
+void continueAt(long sequence, long timeNanos) {
+if (sequence != content.last + 1 || timeNanos != timestampNanos) {
+closeRun();
+stream.channel().messages().skipTo(sequence);
+content.last = sequence - 1;
+timestampNanos = Math.max(timeNanos, stream.channel().lastTimestampNanos());
+}
+}
+
+/**
      * Stores a message under the next sequence, and returns the row of its subject.
      *
      * @param row the result of {@link #subject} for this subject
@@ -124,7 +138,7 @@ final class ContentEditor {
         OpenRun run = open;
         if (run == null || !run.directory.hasRoomFor(target.subject)) {
             closeRun();
-            run = new OpenRun(new RunDirectory(content.space, content.last + 1, out.timeNanos()), records, start);
+            run = new OpenRun(new RunDirectory(content.space, content.last + 1, timestampNanos), records, start);
             index.add(run.directory);
             open = run;
         }

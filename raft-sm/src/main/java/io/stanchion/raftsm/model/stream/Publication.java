@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.model.stream;
 
+import io.stanchion.proto.stream.CopyProto;
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamRecords;
@@ -45,10 +47,19 @@ sealed class Publication permits ChannelPublication {
     private final Map<ByteString, LongPredicate> needed = new LinkedHashMap<>();
     private final List<UnstoredRecords.Builder> exceptions = new ArrayList<>();
 
-    // The present message
+    private final List<MessagesToRepublish.Message> toRepublish = new ArrayList<>();
+
+/** Null unless the records come from another stream. */
+private @Nullable CopyProto copy;
+
+private boolean isStopped;
+
+// The present message
     private ByteString subject = ByteString.EMPTY;
     private int start;
     private int size;
+private long sequence;
+private long timeNanos;
 
     Publication(Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
         this.stream = stream;
@@ -61,20 +72,32 @@ sealed class Publication permits ChannelPublication {
         bytesBefore = editor.content().bytes;
     }
 
-    StreamReply apply(List<PublishConditions> conditions) {
+    /** As {@link #apply}, but stops at the first message that is refused. A mirror keeps the sequences and times of its origin. */
+final StreamReply copy(CopyProto step, List<PublishConditions> conditions) {
+copy = step;
+return apply(conditions);
+}
+
+StreamReply apply(List<PublishConditions> conditions) {
         long firstSequence = editor.content().last + 1;
         int next = 0;
-        for (int index = 0; record.next(); index++) {
+        for (int index = 0; !isStopped && record.next(); index++) {
             boolean hasConditions =
                     next < conditions.size() && conditions.get(next).getIndex() == index;
             if (!record.hasSubject(subject)) {
                 subject = record.subject();
             }
             size = sizeOfMessage();
+CopyProto mirrored = config.hasMirror() ? copy : null;
+sequence = mirrored == null ? editor.content().last + 1 : mirrored.getSequences(index);
+timeNanos = mirrored == null ? out.timeNanos() : mirrored.getTimesNanos(index);
             publish(index, hasConditions ? conditions.get(next++) : UNCONDITIONAL);
             start = record.end();
         }
-        StreamReply.Builder reply = StreamReply.newBuilder().setFirstSequence(firstSequence);
+        if (!toRepublish.isEmpty()) {
+stream.republish(toRepublish);
+}
+StreamReply.Builder reply = StreamReply.newBuilder().setFirstSequence(firstSequence);
         exceptions.forEach(reply::addExceptions);
         return reply.build();
     }
@@ -100,6 +123,7 @@ sealed class Publication permits ChannelPublication {
         }
         if (error != null || duplicateOf != 0) {
             addException(index, duplicateOf, error);
+isStopped = error != null && copy != null;
         }
     }
 
@@ -163,7 +187,7 @@ sealed class Publication permits ChannelPublication {
 
     private boolean isNeeded() {
         return config.getRetention() != StreamConfig.Retention.INTEREST
-                || needed.computeIfAbsent(subject, stream.consumers()::neededOf).test(editor.content().last + 1);
+                || needed.computeIfAbsent(subject, stream::neededOf).test(sequence);
     }
 
     private @Nullable ApiError checkRoom(ByteString id, boolean isNeeded) {
@@ -205,9 +229,13 @@ sealed class Publication permits ChannelPublication {
 
     /** A message that no consumer needs takes a sequence like any other, and is removed at once. */
     void store(Rollup rollup, boolean isNeeded) {
-        if (rollup == Rollup.ALL) {
+        if (isNeeded && config.hasRepublish()) {
+toRepublish.add(new MessagesToRepublish.Message(sequence, timeNanos, lastOfSubject(""), records.substring(start, record.end())));
+}
+if (rollup == Rollup.ALL) {
             editor.clear();
         }
+editor.continueAt(sequence, timeNanos);
         SubjectRow row = editor.append(subject, editor.subject(subject), size, records, start, record.end());
         subject = row.subject; // the next message is likely to have it too, and the same object is found fastest
 

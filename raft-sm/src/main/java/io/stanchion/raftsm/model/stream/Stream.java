@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.model.stream;
 
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
+import java.util.function.Function;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
@@ -38,6 +40,7 @@ public sealed class Stream permits ChannelStream {
     private final long createdNanos;
     private final MessageIds ids;
     private final Charge charge;
+private final Origins origins;
 
     private StreamConfig config;
     private StreamContent content;
@@ -59,7 +62,8 @@ public sealed class Stream permits ChannelStream {
         config = stored.getConfig();
         content = new StreamContent(streams.index(), stored.getContent());
         ids = new MessageIds(streams.index(), streams::newId, stored.getMessageIds());
-        sweepFirst = stored.getSweepFirst();
+        origins = new Origins(streams, this, config, stored.getOrigins());
+sweepFirst = stored.getSweepFirst();
         sweepLast = stored.getSweepLast();
         charge = channel.budget().newCharge(channel.owner());
         charge.set(MemoryCost.ofStream(config));
@@ -67,15 +71,16 @@ public sealed class Stream permits ChannelStream {
     }
 
     public StreamRow toRow() {
-        return StreamRow.newBuilder()
+        StreamRow.Builder row = StreamRow.newBuilder()
                 .setAccount(account)
                 .setConfig(config)
                 .setCreatedNanos(createdNanos)
                 .setContent(content.toRow())
                 .setMessageIds(ids.toRow())
                 .setSweepFirst(sweepFirst)
-                .setSweepLast(sweepLast)
-                .build();
+                .setSweepLast(sweepLast);
+origins.addTo(row);
+return row.build();
     }
 
     public Channel channel() {
@@ -103,7 +108,11 @@ public sealed class Stream permits ChannelStream {
         consumers = newConsumers;
     }
 
-    MessageIds ids() {
+    public Origins origins() {
+return origins;
+}
+
+MessageIds ids() {
         return ids;
     }
 
@@ -119,11 +128,12 @@ public sealed class Stream permits ChannelStream {
                 .setNumSubjects(present.subjects)
                 .setNumDeleted(present.holes())
                 .setConsumerCount(consumers.count());
-        return StreamInfo.newBuilder()
+        StreamInfo.Builder info = StreamInfo.newBuilder()
                 .setConfig(config())
                 .setCreatedNanos(createdNanos)
-                .setState(state)
-                .build();
+                .setState(state);
+origins.addTo(info);
+return info.build();
     }
 
     long firstTimeNanos() {
@@ -141,6 +151,7 @@ public sealed class Stream permits ChannelStream {
             sweepLater(content.first, content.last);
         }
         config = wanted;
+origins.configure();
         charge.set(MemoryCost.ofStream(config));
         count();
         channel.changed();
@@ -164,12 +175,16 @@ public sealed class Stream permits ChannelStream {
 
     public StreamReply publish(
             ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
+return publish(records, limits, out, publication -> publication.apply(conditions));
+}
+
+final StreamReply publish(ByteString records, JetStreamLimits limits, EffectCollector out, Function<Publication, StreamReply> action) {
         expireIds(out);
         ContentEditor editor = edit(Cause.LIMITS, out);
         enforceAge(editor, out);
         boolean wasEmpty = content.messages == 0;
         StorageQuota.Room room = streams.quota().room(account, config, limits);
-        StreamReply reply = new Publication(this, editor, room, records, out).apply(conditions);
+        StreamReply reply = action.apply(new Publication(this, editor, room, records, out));
         enforceTotals(editor);
         finish(editor, out);
         if (wasEmpty && expiryNanos() != Long.MAX_VALUE) {
@@ -219,8 +234,12 @@ public sealed class Stream permits ChannelStream {
     private LongPredicate unneededOf(ByteString subject) {
         return config.getRetention() == Retention.LIMITS
                 ? sequence -> false
-                : consumers.neededOf(subject).negate();
-    }
+                : neededOf(subject).negate();
+}
+
+final LongPredicate neededOf(ByteString subject) {
+return streams.copies().neededOf(this, subject);
+}
 
     /** Removes what is beyond the limits, as far as the work of this entry allows. Returns whether nothing is left. */
     boolean enforce(EffectCollector out) {
@@ -324,7 +343,11 @@ public sealed class Stream permits ChannelStream {
         streams.addOverhead(bytes - (channel.bytes() - before));
     }
 
-    /** Drops all messages at once, and returns the new content. */
+    final void republish(List<MessagesToRepublish.Message> messages) {
+streams.addEvent(new MessagesToRepublish(account, config, messages));
+}
+
+/** Drops all messages at once, and returns the new content. */
     StreamContent replaceContent() {
 
         streams.index().drop(content.space);
@@ -337,6 +360,9 @@ public sealed class Stream permits ChannelStream {
         channel.messages().keep(content.first, content.bytes);
         count();
         consumers.onChanged(change, out);
+if (!change.stored().isEmpty()) {
+streams.announceCopies(streams.copies().targetsOf(this));
+}
         for (Channel view : channel.views()) {
             out.onMemberChanged(view);
         }

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model.stream;
 
+import io.stanchion.raftsm.model.ReplicaEvent.CopiesDue;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
@@ -46,7 +47,8 @@ public final class Streams {
     private final TreeMap<Long, Stream> byId = new TreeMap<>();
     private final TreeMap<Name, Stream> byName = new TreeMap<>();
     private final StorageQuota quota = new StorageQuota();
-    private final StoreTotals totals = new StoreTotals();
+    private final CopyGraph copies = new CopyGraph(this);
+private final StoreTotals totals = new StoreTotals();
     private List<ReplicaEvent> events = List.of();
     private Work work = Work.ofEntry();
     private long overheadBytes;
@@ -141,6 +143,7 @@ public final class Streams {
                 ? new Stream(this, channel, row)
                 : new ChannelStream(this, channel, row);
         channel.attach(stream);
+copies.add(stream);
         byId.put(channel.id(), stream);
         byName.put(new Name(row.getAccount(), row.getConfig().getName()), stream);
         return stream;
@@ -157,6 +160,9 @@ public final class Streams {
         if (error == null) {
             error = checkOverlap(account, stream, wanted);
         }
+if (error == null) {
+error = copies.check(account, wanted);
+}
         if (error == null && !(stream instanceof ChannelStream)) {
             error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
         }
@@ -174,7 +180,9 @@ public final class Streams {
             return JetStreamError.STORAGE_NOT_UPDATABLE.toProto();
         } else if ((present.getRetention() == Retention.WORKQUEUE) != (wanted.getRetention() == Retention.WORKQUEUE)) {
             return JetStreamError.RETENTION_NOT_UPDATABLE.toProto();
-        } else if (present.getSealed() && !wanted.getSealed()) {
+        } else if (wanted.hasMirror() && !wanted.getMirror().equals(present.getMirror())) {
+return JetStreamError.MIRROR_NOT_UPDATABLE.toProto();
+} else if (present.getSealed() && !wanted.getSealed()) {
             return JetStreamError.CANNOT_UNSEAL.toProto();
         } else if (present.getDenyDelete() && !wanted.getDenyDelete()) {
             return JetStreamError.CANNOT_CANCEL_DENY_DELETE.toProto();
@@ -243,8 +251,11 @@ public final class Streams {
 
     /** Gives a stream a configuration that has passed {@link #check}. */
     public void update(Stream stream, StreamConfig config, EffectCollector out) {
-        stream.configure(config, out);
-        if (!stream.enforce(out)) {
+        boolean hadOrigins = !stream.origins().all().isEmpty();
+copies.remove(stream);
+stream.configure(config, out);
+copies.add(stream);
+if (!stream.enforce(out) || hadOrigins) {
             out.add(new TrimUnfinished());
         }
         announce(stream, config);
@@ -252,7 +263,8 @@ public final class Streams {
 
     /** Removes the stream part of a channel that is being deleted, or is not exposed any more. */
     public void remove(Stream stream) {
-        stream.delete();
+        copies.remove(stream);
+stream.delete();
         byId.remove(stream.channel().id());
         byName.remove(new Name(stream.account(), stream.config().getName()));
         announce(stream, null);
@@ -286,12 +298,25 @@ public final class Streams {
     }
 
     private void announce(Stream stream, @Nullable StreamConfig config) {
-        if (events.isEmpty()) {
-            events = new ArrayList<>(2);
-        }
-        events.add(new StreamChanged(
-                stream.account(), stream.config().getName(), stream.channel().id(), config));
-    }
+addEvent(new StreamChanged(stream.account(), stream.config().getName(), stream.channel().id(), config));
+if (config != null) {
+announceCopies(copies.targetsOf(stream));
+announceCopies(stream.origins().all().isEmpty() ? List.of() : List.of(stream.channel().id()));
+}
+}
+
+void announceCopies(List<Long> targets) {
+if (!targets.isEmpty()) {
+addEvent(new CopiesDue(targets));
+}
+}
+
+void addEvent(ReplicaEvent event) {
+if (events.isEmpty()) {
+events = new ArrayList<>(2);
+}
+events.add(event);
+}
 
     /** Removes and returns the events since the last call, in order. */
     public List<ReplicaEvent> drainEvents() {
@@ -304,7 +329,11 @@ public final class Streams {
         return changeLog.index();
     }
 
-    StorageQuota quota() {
+    CopyGraph copies() {
+return copies;
+}
+
+StorageQuota quota() {
         return quota;
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.store.stream;
 
+import io.stanchion.raftsm.model.stream.CopyStep;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.SubjectFilter;
@@ -237,7 +238,12 @@ public final class StreamReader {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    // Queries of the caller. The results are null if there is no such stream.
+    /** What a stream should copy next from its mirror or its sources; null if there is nothing. */
+public @Nullable CopyStep nextCopy(long id) {
+return locked(() -> Optional.ofNullable(state.streams().byId(id)).map(stream -> stream.origins().nextStep())).orElse(null);
+}
+
+// Queries of the caller. The results are null if there is no such stream.
 
     /** Runs a query between two entries. It holds up apply, so its {@link Work} must be bounded. */
     public <T> @Nullable T read(long id, Function<StreamContent, T> query) {

@@ -52,6 +52,8 @@ public final class JetStreamNode implements AutoCloseable {
     private final LeaderQueries queries;
     private final CallServer server;
     private final CallForwarder calls;
+private final StreamCopier copier;
+private final Republisher republisher;
     private final JetStreamResources resources = new JetStreamResources();
     private final AtomicBoolean isProposalOutdated = new AtomicBoolean(true);
 
@@ -70,7 +72,9 @@ public final class JetStreamNode implements AutoCloseable {
         this.catalog = new StreamCatalog(configured::isEnabledIn, this::newService);
         this.group = new RaftGroupInfo(
                 config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
-        this.queries = new LeaderQueries(parts, catalog, group);
+        this.copier = new StreamCopier(parts);
+this.republisher = new Republisher(parts, catalog);
+this.queries = new LeaderQueries(parts, catalog, group);
         this.server = new CallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
         this.calls = new CallForwarder(
                 parts.calls(),
@@ -194,6 +198,8 @@ public final class JetStreamNode implements AutoCloseable {
         offerSettings();
         queries.onLeaderReady();
         server.onLeaderReady(term);
+copier.onLeaderReady();
+republisher.setLeading(true);
         if (group.nodeCount() > 1) {
             parts.calls().timers().schedule(0, this::announceLeader);
         }
@@ -213,6 +219,8 @@ public final class JetStreamNode implements AutoCloseable {
 
     public void onNotLeader() {
         server.onNotLeader();
+copier.onNotLeader();
+republisher.setLeading(false);
     }
 
     /** There may be a new leader, which needs the unanswered requests of this node. */
@@ -224,7 +232,11 @@ public final class JetStreamNode implements AutoCloseable {
     public void onReplicaEvent(ReplicaEvent event) {
         if (event instanceof ReplicaEvent.StreamChanged changed) {
             catalog.onStream(changed.account(), changed.name(), changed.config());
-        } else if (event instanceof ReplicaEvent.Opened) {
+        } else if (event instanceof ReplicaEvent.CopiesDue due) {
+copier.onDue(due.streamIds());
+} else if (event instanceof ReplicaEvent.MessagesToRepublish stored) {
+republisher.onStored(stored);
+} else if (event instanceof ReplicaEvent.Opened) {
             catalog.replaceAll(parts.machine().streams().all());
         }
     }
@@ -258,7 +270,9 @@ public final class JetStreamNode implements AutoCloseable {
 
     @Override
     public void close() {
-        catalog.close();
+        copier.close();
+republisher.close();
+catalog.close();
         calls.close();
         server.close();
         resources.close();

@@ -59,10 +59,10 @@ final class LeaderQueries implements LeaderWork {
 
     @Override
     public boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater) {
-        StreamConfig stream = catalog.find(account, query.getStream());
+        StreamConfig stream = query.getMessage().getDirect() ? catalog.findForDirectGet(account, query.getStream()) : catalog.find(account, query.getStream());
         if (query.hasAccountInfo() || query.hasStreams()) {
             readLater.run();
-        } else if (stream == null || (query.getMessage().getDirect() && !stream.getAllowDirect())) {
+        } else if (stream == null) {
             onReply.accept(failure(JetStreamError.STREAM_NOT_FOUND.toProto()));
         } else if (query.hasConsumerInfo() || query.hasConsumers()) {
             return leadership.queryConsumers(account, query, reply -> onReply.accept(withCluster(reply.toBuilder())));
@@ -145,7 +145,8 @@ final class LeaderQueries implements LeaderWork {
 
     private QueryReply message(String account, String name, MessageQuery query) {
         StreamReader reader = machine.streams();
-        StreamEntry stream = reader.find(account, name);
+        StreamConfig direct = query.getDirect() ? catalog.findForDirectGet(account, name) : null;
+StreamEntry stream = reader.find(account, direct == null ? name : direct.getName());
         if (stream == null) {
             return failure(JetStreamError.STREAM_NOT_FOUND.toProto());
         }

@@ -1,5 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
+import java.util.Comparator;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Subject;
@@ -76,7 +77,19 @@ final class StreamCatalog implements AutoCloseable {
         return null;
     }
 
-    /** The running services, by account. Takes no lock. */
+    /** The stream that answers the direct gets for this name: without a stream of that name, a mirror with {@code mirror_direct}. */
+@Nullable
+StreamConfig findForDirectGet(String account, String name) {
+StreamConfig stream = find(account, name);
+if (stream != null) {
+return stream.getAllowDirect() ? stream : null;
+}
+return streamsByAccount.getOrDefault(account, Map.of()).values().stream()
+.filter(mirror -> mirror.getMirrorDirect() && mirror.hasMirror() && mirror.getMirror().getName().equals(name))
+.min(Comparator.comparing(StreamConfig::getName)).orElse(null);
+}
+
+/** The running services, by account. Takes no lock. */
     Map<String, JetStreamService> services() {
         return Collections.unmodifiableMap(services);
     }

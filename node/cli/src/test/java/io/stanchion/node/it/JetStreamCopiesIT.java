@@ -1,0 +1,169 @@
+package io.stanchion.node.it;
+
+import static io.stanchion.node.it.JetStreamClient.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.Base64;
+
+/** Subject transforms, republish, mirrors and sources. {@code S} is the origin. */
+class JetStreamCopiesIT {
+    static JsonReply create(JetStreamClient js, String name, String fields) throws IOException {
+        return js.api("STREAM.CREATE." + name, "'name':'" + name + "'," + fields);
+    }
+
+    private static JsonReply update(JetStreamClient js, String name, String fields) throws IOException {
+        return js.api("STREAM.UPDATE." + name, "'name':'" + name + "'," + fields);
+    }
+
+    private static void awaitState(JetStreamClient js, String name, String fields) {
+        eventually(() -> js.api("STREAM.INFO." + name).has("'state':{" + fields + "}"));
+    }
+
+    private static JsonReply get(JetStreamClient js, String name, long sequence) throws IOException {
+        return js.api("STREAM.MSG.GET." + name, "'seq':" + sequence);
+    }
+
+    private static String headers(JetStreamClient js, String name, long sequence) throws IOException {
+        return new String(Base64.getDecoder().decode(get(js, name, sequence).text("/message/hdrs")), UTF_8);
+    }
+
+    @JetStreamCheck(103)
+    void shouldRepublishWithTheStoredHeadersAndThePreviousSequenceOfTheSubject(JetStreamClient js) throws IOException {
+        js.tryCreateStream("'republish':{'src':'s.>','dest':'s.again.>'}").fails(500, 10052, "stream configuration for republish destination forms a cycle");
+        js.createStream("'republish':{'src':'s.*','dest':'rep.{{wildcard(1)}}'}");
+        JetStreamInbox republished = js.subscribe("rep.>");
+        js.publish("s.a", "one", "Color: red").succeeds();
+        js.store("s.not.matched", "s.a");
+
+        JetStreamFrame first = republished.next().hasHeader("Nats-Subject", "s.a").hasHeader("Nats-Last-Sequence", 0);
+        assertThat(first.subject()).isEqualTo("rep.a");
+        assertThat(first.body()).isEqualTo("one");
+        assertThat(first.headerBlock()).startsWith("NATS/1.0\r\nColor: red\r\nNats-Stream: S\r\n");
+        republished.next().hasHeader("Nats-Sequence", 3).hasHeader("Nats-Last-Sequence", 1);
+
+        js.updateStream("'republish':{'src':'>','dest':'rep.>','headers_only':true}").succeeds();
+        js.publish("s.b", "four").succeeds();
+        assertThat(republished.next().hasHeader("Nats-Msg-Size", 4).body()).isEmpty();
+    }
+
+    @JetStreamCheck(104)
+    void shouldStoreTheTransformedSubject(JetStreamClient js) throws IOException {
+        js.tryCreateStream("'subject_transform':{'src':'s..a','dest':'y'}").fails(400, 10155);
+        js.tryCreateStream("'subject_transform':{'src':'s.*','dest':'y.{{wildcard(2)}}'}").fails(400, 10156);
+        js.createStream("'subject_transform':{'src':'s.*.*','dest':'y.{{wildcard(2)}}'}");
+        js.store("s.a.b", "s.c");
+        js.getMessage(1).has("'message':{'subject':'y.b'}");
+        js.getMessage(2).has("'message':{'subject':'s.c'}");
+    }
+
+    @JetStreamCheck(105)
+    void shouldGiveConsumersTheLimitsOfTheirStream(JetStreamClient js) throws IOException {
+        js.createStream("'consumer_limits':{'max_ack_pending':10,'inactive_threshold':600000000000}");
+        js.createConsumer().has("'config':{'max_ack_pending':10,'inactive_threshold':600000000000}");
+        js.putConsumer("D", "'ack_policy':'explicit','max_ack_pending':11").fails(400, 10121);
+        js.putConsumer("D", "'ack_policy':'explicit','inactive_threshold':600000000001").fails(400, 10153);
+        js.updateStream("'consumer_limits':{'max_ack_pending':9}").fails(500, 10069);
+    }
+
+    @JetStreamCheck(106)
+    void shouldMirrorWithTheSameSequencesAndTimes(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        js.deleteMessage(1).succeeds();
+        create(js, "M", "'mirror':{'name':'S','filter_subject':'s.a'}").has("'mirror':{'name':'S'}");
+        awaitState(js, "M", "'messages':2,'first_seq':3,'last_seq':5");
+        assertThat(get(js, "M", 5).json().get("message")).isEqualTo(js.getMessage(5).json().get("message"));
+        get(js, "M", 4).fails(404, 10037);
+
+        js.api("CONSUMER.CREATE.M.C", "'stream_name':'M','config':{'durable_name':'C','ack_policy':'explicit'}").has("'num_pending':2");
+        JetStreamInbox pulled = js.ask("$JS.API.CONSUMER.MSG.NEXT.M.C", "{'batch':3}");
+        pulled.receives(3, 5);
+        js.store("s.b", "s.b", "s.a");
+        pulled.receives(8);
+        js.api("STREAM.INFO.M").has("'mirror':{'lag':0}");
+        js.request("M", "x").hasStatus("503");
+        update(js, "M", "'mirror':{'name':'S'}").fails(400, 10055);
+        create(js, "N", "'mirror':{'name':'S'},'subjects':['n']").fails(400, 10034);
+    }
+
+    @JetStreamCheck(106)
+    void shouldSourceWithNewSequencesAndSayWhereFrom(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        String source = "{'name':'S','opt_start_seq':2,'subject_transforms':[{'src':'s.a','dest':'t.a'}]}";
+        create(js, "T", "'sources':[" + source + "]").succeeds();
+        awaitState(js, "T", "'messages':2,'last_seq':2");
+        get(js, "T", 1).has("'message':{'subject':'t.a'}");
+        assertThat(headers(js, "T", 1)).contains("Nats-Stream-Source: S 3 s.a t.a s.a");
+        js.assertState("'consumer_count':0");
+
+        String fourth = js.getMessage(4).text("/message/time");
+        update(js, "T", "'sources':[{'name':'S','filter_subject':'s.b','opt_start_time':'" + fourth + "'}," + source + "]").succeeds();
+        awaitState(js, "T", "'messages':3");
+        js.store("s.a");
+        awaitState(js, "T", "'messages':4");
+        assertThat(headers(js, "T", 3)).contains("Nats-Stream-Source: S 4 s.b > s.b");
+        assertThat(headers(js, "T", 4)).contains("Nats-Stream-Source: S 6 ");
+        js.updateStream("'sources':[{'name':'T'}]").fails(500, 10052, "detected cycle");
+    }
+
+    @JetStreamCheck(106)
+    void shouldWaitForAnOriginAndFollowOneThatIsCreatedAgain(JetStreamClient js) throws IOException {
+        create(js, "T", "'sources':[{'name':'S'}]").succeeds();
+        create(js, "M", "'mirror':{'name':'S'},'mirror_direct':true,'allow_direct':true").succeeds();
+        js.api("STREAM.INFO.M").has("'mirror':{'active':-1}");
+        js.createStream();
+        js.store("s.a", "s.a");
+        awaitState(js, "T", "'messages':2");
+        awaitState(js, "M", "'messages':2");
+
+        js.api("STREAM.DELETE.S").succeeds();
+        js.request("$JS.API.DIRECT.GET.S", "{'seq':2}").hasHeader("Nats-Sequence", 2);
+        js.createStream();
+        js.store("s.b", "s.b", "s.b");
+        awaitState(js, "T", "'messages':5");
+        awaitState(js, "M", "'messages':3,'last_seq':3");
+    }
+
+    @JetStreamCheck(106)
+    void shouldKeepTheMessagesOfAWorkQueueUntilTheCopyHasRoomForThem(JetStreamClient js) throws IOException {
+        js.createStreamOfFive("'retention':'workqueue'");
+        create(js, "T", "'sources':[{'name':'S'}],'max_msgs':2,'discard':'new'").succeeds();
+        awaitState(js, "S", "'messages':3,'first_seq':3");
+        awaitState(js, "T", "'messages':2");
+
+        update(js, "T", "'sources':[{'name':'S'}]").succeeds();
+        awaitState(js, "S", "'messages':0");
+        awaitState(js, "T", "'messages':5");
+    }
+
+    @JetStreamCheck(106)
+    void shouldCountACopyAsInterestUntilItIsDeleted(JetStreamClient js) throws IOException {
+        js.createStream("'retention':'interest'");
+        create(js, "M", "'mirror':{'name':'S'},'max_msgs':1,'discard':'new'").succeeds();
+        js.store("s.a", "s.a");
+        awaitState(js, "M", "'messages':1");
+        awaitState(js, "S", "'messages':1,'first_seq':2");
+
+        js.api("STREAM.DELETE.M").succeeds();
+        awaitState(js, "S", "'messages':0");
+    }
+
+    @JetStreamCheck(106)
+    void shouldCopyRollUpsAndDropDuplicatesOfSeveralSources(JetStreamClient js) throws IOException {
+        js.createStream("'allow_rollup_hdrs':true");
+        create(js, "O", "'subjects':['o']").succeeds();
+        create(js, "M", "'mirror':{'name':'S'},'allow_rollup_hdrs':true").succeeds();
+        create(js, "T", "'sources':[{'name':'S'},{'name':'O'}],'duplicate_window':120000000000").succeeds();
+        js.publish("s.a", "x", "Nats-Msg-Id: 1", "Nats-Expected-Stream: S").succeeds();
+        awaitState(js, "M", "'messages':1");
+        awaitState(js, "T", "'messages':1");
+        assertThat(headers(js, "T", 1)).contains("Nats-Msg-Id: 1").doesNotContain("Nats-Expected");
+
+        js.publish("o", "x", "Nats-Msg-Id: 1").succeeds();
+        js.store("o");
+        eventually(() -> assertThat(headers(js, "T", 2)).contains("Nats-Stream-Source: O 2 "));
+        js.publish("s.a", "x", "Nats-Rollup: sub").succeeds();
+        awaitState(js, "M", "'messages':1,'first_seq':2");
+    }
+}

@@ -1,0 +1,151 @@
+package io.stanchion.node.server.jetstream;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.jetstream.config.Transform;
+import io.stanchion.gateway.jetstream.reply.Headers;
+import io.stanchion.gateway.jetstream.reply.StoredHeaders;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.jetstream.SubjectTransform;
+import io.stanchion.proto.stream.CopyProto;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.model.stream.CopyStep;
+import io.stanchion.raftsm.store.codec.MessageReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.stanchion.proto.StreamSources;
+
+/** Reads the messages of one {@link CopyStep}, as many as fit into one command, and builds that command. Owned by {@code jetstream-copy}. */
+final class CopyBatch implements MessageReader.ReferenceSink {
+    /** A batch ends with the message that reaches this size. */
+    private static final int BYTES_MAX = 256 << 10;
+
+    private final CopyStep step;
+    private final List<SubjectTransform> configured;
+    private final List<Transform> transforms;
+    private final Transform ofStream;
+    private final CopyProto.Builder copy;
+    private final PublishProto.Builder run = PublishProto.newBuilder();
+    private final List<ByteString> records = new ArrayList<>();
+    private int bytes;
+    private boolean isFull;
+
+    /** The only message of this batch, if it is large. */
+    private @Nullable LargeRecord large;
+
+    CopyBatch(CopyStep step) {
+        this.step = step;
+        configured = StreamSources.transformsOf(step.source());
+        transforms = configured.stream().map(Transform::of).toList();
+        ofStream = Transform.of(step.config().getSubjectTransform());
+        copy = step.command().toBuilder();
+    }
+
+    /** Reads the disk one page at a time, so it reads little more than the batch can take. */
+    void read(MessageReader messages) {
+        long origin = copy.getOriginId();
+        SequenceRanges ranges = step.ranges();
+        for (int i = 0; i < ranges.ranges() && !isFull; i++) {
+            long last = ranges.last(i);
+            for (long next = ranges.first(i); next <= last && !isFull; ) {
+                if (messages.lastInMemory(origin, next, next) < next) {
+                    messages.preload(origin, next, last);
+                }
+                long end = Math.max(next, messages.lastInMemory(origin, next, last));
+                messages.read(origin, next, end, this);
+                next = end + 1;
+            }
+        }
+    }
+
+    @Override
+    public void onMessage(long sequence, long timestampNanos, ByteString record) {
+        if (!isFull) {
+            add(sequence, timestampNanos, StreamRecords.parse(record));
+            if (bytes >= BYTES_MAX) {
+                endAt(sequence);
+            }
+        }
+    }
+
+    @Override
+    public void onLargeMessage(long sequence, long timestampNanos, LargeRecord record) {
+        if (isFull) {
+            return;
+        }
+        if (records.isEmpty()) {
+            large = record;
+            add(sequence, timestampNanos, StreamRecords.parse(record.reply()));
+            endAt(sequence);
+        } else {
+            endAt(sequence - 1);
+        }
+    }
+
+    private void endAt(long sequence) {
+        copy.setLast(sequence);
+        isFull = true;
+    }
+
+    private void add(long sequence, long timestampNanos, StreamRecords.Fields message) {
+        ByteString original = message.subject();
+        Subject subject = Subject.ofBytes(original.toByteArray());
+        int match = 0;
+        while (match < transforms.size() - 1 && !transforms.get(match).matches(subject)) {
+            match++;
+        }
+        Subject stored = ofStream.apply(transforms.get(match).apply(subject));
+        ByteString headers = message.headers();
+        if (!headers.isEmpty()) {
+            addConditions(new Headers(headers));
+        }
+        if (!step.config().hasMirror()) {
+            headers = StoredHeaders.withSource(headers, step.source().getName(), sequence, configured.get(match), original);
+        }
+        ByteString record = Records.of(StreamRecords.of(UnsafeByteOperations.unsafeWrap(stored.array()), headers, message.data()));
+        records.add(record);
+        bytes += record.size();
+        copy.addSequences(sequence).addTimesNanos(timestampNanos);
+    }
+
+    /** The origin has checked the expectations. A mirror takes duplicates too, because it must not differ from its origin. */
+    private void addConditions(Headers header) {
+        PublishConditions.Builder conditions = PublishConditions.newBuilder();
+        while (header.next()) {
+            if (header.name().equals("Msg-Id") && !step.config().hasMirror()) {
+                conditions.setMessageId(header.value());
+            } else if (header.name().equals("Rollup") && step.config().getAllowRollup()) {
+                if (header.text().equalsIgnoreCase("sub")) {
+                    conditions.setRollup(PublishConditions.Rollup.SUBJECT);
+                } else if (header.text().equalsIgnoreCase("all")) {
+                    conditions.setRollup(PublishConditions.Rollup.ALL);
+                }
+            }
+        }
+        if (!conditions.getMessageId().isEmpty() || conditions.getRollup() != PublishConditions.Rollup.NONE) {
+            run.addConditions(conditions.setIndex(records.size()));
+            bytes += conditions.getMessageId().size();
+        }
+    }
+
+    /** The message whose data must be uploaded before the command; null if there is none. */
+    @Nullable
+    LargeRecord large() {
+        return large;
+    }
+
+    CommandProto.Builder command() {
+        return CommandProto.newBuilder().setStream(StreamCommand.newBuilder()
+                .setAccount(step.account())
+                .setName(step.config().getName())
+                .setPublish(run.setRecords(ByteString.copyFrom(records)).setCopy(copy)));
+    }
+}

@@ -1,0 +1,123 @@
+package io.stanchion.node.server.jetstream;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.gateway.jetstream.JetStreamService;
+import io.stanchion.gateway.jetstream.Republication;
+import io.stanchion.node.storage.CorruptDataException;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Republishes the messages that are stored while this node leads. Like all plain messages, they arrive at most once: apply never waits for
+ * them. Thread-safe; they are published in order on the thread {@code jetstream-republish}.
+ */
+final class Republisher implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Republisher.class);
+
+    /** The divisor of the heap size for the messages that wait. */
+    private static final int HEAP_PART = 64;
+
+    /** The heap that a waiting message takes besides its record. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final JetStreamParts parts;
+    private final StreamCatalog catalog;
+    private final Semaphore freeBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_PART));
+    private final ExecutorService thread = new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("jetstream-republish", true), new ThreadPoolExecutor.DiscardPolicy());
+    private volatile long warnedNanos = System.nanoTime() - WARNING_PAUSE_NANOS;
+    private volatile boolean isLeading;
+
+    Republisher(JetStreamParts parts, StreamCatalog catalog) {
+        this.parts = parts;
+        this.catalog = catalog;
+    }
+
+    void setLeading(boolean leads) {
+        isLeading = leads;
+    }
+
+    /** Called on the apply thread. */
+    void onStored(MessagesToRepublish stored) {
+        JetStreamService service = catalog.services().get(stored.account());
+        if (!isLeading || service == null) {
+            return;
+        }
+        int bytes = stored.messages().stream().mapToInt(message -> OVERHEAD_BYTES + message.run().size()).sum();
+        if (!freeBytes.tryAcquire(bytes)) {
+            onDropped(stored);
+            return;
+        }
+        // A slice would keep its whole log entry in memory.
+        List<MessagesToRepublish.Message> copies = stored.messages().stream()
+                .map(message -> new MessagesToRepublish.Message(message.sequence(), message.timeNanos(), message.previous(), UnsafeByteOperations.unsafeWrap(message.run().toByteArray())))
+                .toList();
+        MessagesToRepublish waiting = new MessagesToRepublish(stored.account(), stored.config(), copies);
+        thread.execute(() -> {
+            publish(waiting, service);
+            freeBytes.release(bytes);
+        });
+    }
+
+    private void publish(MessagesToRepublish stored, JetStreamService service) {
+        try {
+            Republication republication = service.newRepublication(stored.config());
+            for (MessagesToRepublish.Message message : stored.messages()) {
+                if (!tryPublish(message, republication)) {
+                    onDropped(stored);
+                }
+            }
+        } catch (RuntimeException e) {
+            if (!CorruptDataException.reasonIn(e).isEmpty()) {
+                parts.onLeaderFault().accept("a message cannot be republished", e);
+            } else if (isLeading) {
+                log.warn("messages of stream {} are not republished", stored.config().getName(), e);
+            }
+        }
+    }
+
+    private boolean tryPublish(MessagesToRepublish.Message message, Republication republication) {
+        ByteString record = Records.first(message.run());
+        LargeRecord large = LargeRecord.tryParse(record);
+        StreamRecords.Fields fields = StreamRecords.parse(large == null ? record : large.reply());
+        StoredMessage head = StoredMessage.newBuilder().setSequence(message.sequence()).setTimeNanos(message.timeNanos()).setSubject(fields.subject()).setHeaders(fields.headers()).build();
+        return large == null
+                ? republication.tryPublish(head, message.previous(), fields.data().size(), fields::data)
+                : republication.tryPublish(head, message.previous(), large.dataBytes(), () -> dataOf(large));
+    }
+
+    private @Nullable ByteString dataOf(LargeRecord large) {
+        List<ByteString> chunks = new ArrayList<>();
+        return parts.machine().messages().readData(large, chunks::add) ? ByteString.copyFrom(chunks) : null;
+    }
+
+    private void onDropped(MessagesToRepublish stored) {
+        long now = System.nanoTime();
+        if (now - warnedNanos >= WARNING_PAUSE_NANOS) {
+            warnedNanos = now;
+            log.warn("messages of stream {} in account {} are stored, but not republished for lack of memory; raise the heap, or read them with a consumer", stored.config().getName(), stored.account());
+        }
+    }
+
+    @Override
+    public void close() {
+        isLeading = false;
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,35 @@
+package io.stanchion.proto;
+
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
+import io.stanchion.proto.jetstream.SubjectTransform;
+import java.util.List;
+
+/** Reads a mirror and the sources of a stream in the same way. The streams that they name are the origins. */
+public final class StreamSources {
+    private static final String ALL = ">";
+
+    private StreamSources() {}
+
+    public static List<StreamSource> of(StreamConfig config) {
+        return config.hasMirror() ? List.of(config.getMirror()) : config.getSourcesList();
+    }
+
+    /** At least one transform. Each has a source pattern; one without a destination only filters. */
+    public static List<SubjectTransform> transformsOf(StreamSource source) {
+        List<SubjectTransform> given = source.getSubjectTransformsCount() > 0
+                ? source.getSubjectTransformsList()
+                : List.of(SubjectTransform.newBuilder().setSrc(source.getFilterSubject()).build());
+        return given.stream().map(each -> each.getSrc().isEmpty() ? each.toBuilder().setSrc(ALL).build() : each).toList();
+    }
+
+    /** The patterns of the subjects that are copied. */
+    public static List<String> filtersOf(StreamSource source) {
+        return transformsOf(source).stream().map(SubjectTransform::getSrc).toList();
+    }
+
+    /** Equal for two sources that differ only in where they start. */
+    public static StreamSource identityOf(StreamSource source) {
+        return StreamSource.newBuilder().setName(source.getName()).addAllSubjectTransforms(transformsOf(source)).build();
+    }
+}
