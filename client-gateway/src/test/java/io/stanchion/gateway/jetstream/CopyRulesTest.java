@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.SubjectRules;
 import java.util.Arrays;
 import java.util.List;
