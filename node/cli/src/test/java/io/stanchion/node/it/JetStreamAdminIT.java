@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.streaming.StreamingConnection;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JetStreamAdminIT {
     private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
-            jetstream { domain: hub }
+            jetstream { domain: hub, expose: ["jobs"] }
             accounts {
               SHOP { jetstream: enabled, users: [{ user: shop, password: pw }] }
               $SYS { users: [{ user: admin, password: pw }] }
@@ -34,7 +36,7 @@ class JetStreamAdminIT {
 
     @BeforeAll
     void startCluster() throws IOException {
-        cluster = TestCluster.startWith(ACCOUNTS, 3);
+        cluster = TestCluster.startWith(ACCOUNTS, 3, List.of("account: SHOP"));
     }
 
     @AfterAll
@@ -152,6 +154,28 @@ class JetStreamAdminIT {
         assertThat(Shell.run(follower, "delete-stream", "SHOP/S", "--yes").out())
                 .isEqualTo("deleted stream SHOP/S with 3 messages and 0 consumers");
         js.streamInfo().fails(404, 10059);
+    }
+
+    @Test
+    void shouldShowAnExposedChannelAndItsDurableAsAStreamAndAConsumer() throws Exception {
+        try (StanClients clients = new StanClients(cluster, "shop")) {
+            StreamingConnection session = clients.open("worker", follower);
+            session.subscribe(
+                            "jobs",
+                            "pool",
+                            message -> {},
+                            ClusterTestBase.options().durableName("work").build())
+                    .close();
+            ClusterTestBase.publish(session, "jobs", "1", "2");
+        }
+
+        assertPrints("SHOP/\\S*jobs 2 \\d+ B 1 2 .* ago 1 limits jobs", "streams");
+        String stream =
+                follower.page("/api/consumers").at("/stream_consumers/0/stream").asText();
+        assertPrints(
+                "is 2 messages behind; the oldest of them is .* This stream is the channel jobs",
+                "explain",
+                "SHOP/" + stream);
     }
 
     @Test
