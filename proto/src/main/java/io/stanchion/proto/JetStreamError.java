@@ -87,11 +87,13 @@ public enum JetStreamError {
     SOURCE_NAME_INVALID(10141, 0, 400, "sourced stream name is invalid"),
     MIRROR_NAME_INVALID(10142, 0, 400, "mirrored stream name is invalid"),
     MIRROR_WITH_FIRST_SEQUENCE(10143, 0, 400, "stream mirrors can not have first sequence configured"),
-    SOURCE_WITH_FILTER_AND_TRANSFORMS(10144, 0, 400, "source with multiple subject transforms cannot also have a single subject filter"),
+    SOURCE_WITH_FILTER_AND_TRANSFORMS(
+            10144, 0, 400, "source with multiple subject transforms cannot also have a single subject filter"),
     SOURCE_FILTER_INVALID(10145, 0, 400, "source transform source: {}"),
     SOURCE_TRANSFORM_INVALID(10146, 0, 400, "source transform: {}"),
     SOURCE_FILTERS_OVERLAP(10147, 0, 400, "source filters can not overlap"),
-    MIRROR_WITH_FILTER_AND_TRANSFORMS(10150, 0, 400, "mirror with multiple subject transforms cannot also have a single subject filter"),
+    MIRROR_WITH_FILTER_AND_TRANSFORMS(
+            10150, 0, 400, "mirror with multiple subject transforms cannot also have a single subject filter"),
     MIRROR_FILTER_INVALID(10151, 0, 400, "mirror transform source: {}"),
     MIRROR_FILTERS_OVERLAP(10152, 0, 400, "mirror subject filters can not overlap"),
     MIRROR_TRANSFORM_INVALID(10154, 0, 400, "mirror transform: {}"),

@@ -19,8 +19,13 @@ public final class StreamSources {
     public static List<SubjectTransform> transformsOf(StreamSource source) {
         List<SubjectTransform> given = source.getSubjectTransformsCount() > 0
                 ? source.getSubjectTransformsList()
-                : List.of(SubjectTransform.newBuilder().setSrc(source.getFilterSubject()).build());
-        return given.stream().map(each -> each.getSrc().isEmpty() ? each.toBuilder().setSrc(ALL).build() : each).toList();
+                : List.of(SubjectTransform.newBuilder()
+                        .setSrc(source.getFilterSubject())
+                        .build());
+        return given.stream()
+                .map(each ->
+                        each.getSrc().isEmpty() ? each.toBuilder().setSrc(ALL).build() : each)
+                .toList();
     }
 
     /** The patterns of the subjects that are copied. */
@@ -30,6 +35,9 @@ public final class StreamSources {
 
     /** Equal for two sources that differ only in where they start. */
     public static StreamSource identityOf(StreamSource source) {
-        return StreamSource.newBuilder().setName(source.getName()).addAllSubjectTransforms(transformsOf(source)).build();
+        return StreamSource.newBuilder()
+                .setName(source.getName())
+                .addAllSubjectTransforms(transformsOf(source))
+                .build();
     }
 }

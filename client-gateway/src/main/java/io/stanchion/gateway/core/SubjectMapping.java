@@ -38,15 +38,15 @@ public final class SubjectMapping {
      * @throws IllegalArgumentException if the wildcards do not correspond, or if source or target is not a valid subject
      */
     public static SubjectMapping of(String source, String target) {
-return of(source, target, true);
-}
+        return of(source, target, true);
+    }
 
-/** As {@link #of}, but the target may leave out a {@code *} of the source. The result cannot be {@link #reversed}. */
-public static SubjectMapping oneWay(String source, String target) {
-return of(source, target, false);
-}
+    /** As {@link #of}, but the target may leave out a {@code *} of the source. The result cannot be {@link #reversed}. */
+    public static SubjectMapping oneWay(String source, String target) {
+        return of(source, target, false);
+    }
 
-private static SubjectMapping of(String source, String target, boolean needsAll) {
+    private static SubjectMapping of(String source, String target, boolean needsAll) {
         if (Math.max(Subject.of(source).tokenCount(), Subject.of(target).tokenCount()) > Subject.PATTERN_TOKENS_MAX) {
             throw new IllegalArgumentException("has more than " + Subject.PATTERN_TOKENS_MAX + " tokens");
         }
@@ -70,7 +70,8 @@ private static SubjectMapping of(String source, String target, boolean needsAll)
         Subject from = Subject.of(source);
         Subject to = Subject.of(String.join(".", plain));
         List<Integer> used = origins.stream().filter(origin -> origin >= 0).toList();
-boolean correspond = used.stream().distinct().count() == used.size() && (!needsAll || used.containsAll(wildcards));
+        boolean correspond =
+                used.stream().distinct().count() == used.size() && (!needsAll || used.containsAll(wildcards));
         if (!from.isPattern() || !to.isPattern()) {
             throw new IllegalArgumentException("is not a subject");
         }

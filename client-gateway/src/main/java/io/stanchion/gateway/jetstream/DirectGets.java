@@ -1,6 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.jetstream.reply.StoredHeaders;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
@@ -9,10 +8,10 @@ import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.FlatJson;
-import io.stanchion.gateway.jetstream.json.Times;
 import io.stanchion.gateway.jetstream.reply.Headers;
 import io.stanchion.gateway.jetstream.reply.ReplyAddress;
 import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.gateway.jetstream.reply.StoredHeaders;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -120,7 +119,8 @@ final class DirectGets {
 
     /** The connection of the client limits the small messages that wait for it. A large one must reserve its memory. */
     private void send(Get get, StoredMessage message) {
-        ByteString headers = get.selection.withHeaders() ? StoredHeaders.withPlace(get.stream, message, "") : ByteString.EMPTY;
+        ByteString headers =
+                get.selection.withHeaders() ? StoredHeaders.withPlace(get.stream, message, "") : ByteString.EMPTY;
         int bytes = headers.size() + message.getData().size();
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX && !get.charge.tryResize(bytes)) {
             responses.sendStatus(get.replyTo, OVERLOADED);

@@ -101,11 +101,11 @@ public final class JetStreamService implements AutoCloseable {
     }
 
     /** @param config of a stream with {@code republish} */
-public Republication newRepublication(StreamConfig config) {
-return new Republication(context, responses, config);
-}
+    public Republication newRepublication(StreamConfig config) {
+        return new Republication(context, responses, config);
+    }
 
-/** The API requests that this node has received. Pulls and direct gets do not count. */
+    /** The API requests that this node has received. Pulls and direct gets do not count. */
     public long requests() {
         return api.counters().requests();
     }

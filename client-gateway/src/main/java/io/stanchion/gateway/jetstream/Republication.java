@@ -35,7 +35,8 @@ public final class Republication {
         this.context = context;
         this.responses = responses;
         this.config = config;
-        transform = Transform.of(config.getRepublish().getSrc(), config.getRepublish().getDest());
+        transform = Transform.of(
+                config.getRepublish().getSrc(), config.getRepublish().getDest());
     }
 
     /**
@@ -45,15 +46,23 @@ public final class Republication {
      * @param previous the sequence of the message before it with the same subject
      * @param data called only if the data is needed; gives null if the message was deleted meanwhile
      */
-    public boolean tryPublish(StoredMessage message, long previous, int dataBytes, Supplier<@Nullable ByteString> data) {
+    public boolean tryPublish(
+            StoredMessage message, long previous, int dataBytes, Supplier<@Nullable ByteString> data) {
         Subject stored = Subject.ofBytes(message.getSubject().toByteArray());
         Subject subject = transform.apply(stored);
         Router router = context.router();
-        if (!transform.matches(stored) || !SubjectAccess.isDeliverable(subject) || router.streaming().isRequest(subject) || !router.hasInterest(subject)) {
+        if (!transform.matches(stored)
+                || !SubjectAccess.isDeliverable(subject)
+                || router.streaming().isRequest(subject)
+                || !router.hasInterest(subject)) {
             return true;
         }
         boolean isHeadersOnly = config.getRepublish().getHeadersOnly();
-        ByteString headers = StoredHeaders.withPlace(config.getName(), message, "Nats-Last-Sequence: " + previous + "\r\n" + (isHeadersOnly ? "Nats-Msg-Size: " + dataBytes + "\r\n" : ""));
+        ByteString headers = StoredHeaders.withPlace(
+                config.getName(),
+                message,
+                "Nats-Last-Sequence: " + previous + "\r\n"
+                        + (isHeadersOnly ? "Nats-Msg-Size: " + dataBytes + "\r\n" : ""));
         int bytes = headers.size() + (isHeadersOnly ? 0 : dataBytes);
         Charge charge = context.newCharge(SERVER);
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX && !charge.tryResize(bytes)) {

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.proto.jetstream.SourceInfo;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.jetstream.config.Names;
 import io.stanchion.gateway.jetstream.config.StreamRules;
@@ -16,6 +15,7 @@ import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamQuery;
@@ -98,13 +98,13 @@ final class StreamApi {
     }
 
     /** The reply of the log does not say how far the origins are copied. */
-private static StreamInfo.Builder withOrigins(StreamConfig config) {
-StreamInfo.Builder info = StreamInfo.newBuilder();
-config.getSourcesList().forEach(source -> info.addSourcesBuilder().setSource(source));
-return config.hasMirror() ? info.setMirror(SourceInfo.newBuilder().setSource(config.getMirror())) : info;
-}
+    private static StreamInfo.Builder withOrigins(StreamConfig config) {
+        StreamInfo.Builder info = StreamInfo.newBuilder();
+        config.getSourcesList().forEach(source -> info.addSourcesBuilder().setSource(source));
+        return config.hasMirror() ? info.setMirror(SourceInfo.newBuilder().setSource(config.getMirror())) : info;
+    }
 
-static void info(ApiCall call) throws ApiException {
+    static void info(ApiCall call) throws ApiException {
         FlatJson options = call.options();
         String filter = Names.filterOf(options, "subjects_filter");
         StreamQuery.Builder query = StreamQuery.newBuilder().setDeletedDetails(options.flag("deleted_details"));

@@ -11,13 +11,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import io.stanchion.gateway.core.StubSender;
 
 /** What a user with restricted permissions may configure as a mirror, a source, a transform or {@code republish}. */
 class CopyRulesTest {
     private static final Permissions USER = new Permissions(
-            rules("$JS.API.STREAM.> $JS.API.CONSUMER.CREATE.*.* out.> $JS.ACK.>", "$JS.API.CONSUMER.CREATE.SECRET.> out.closed"),
-            rules("_INBOX.> s.> S", "hidden.>"), 0, 0);
+            rules(
+                    "$JS.API.STREAM.> $JS.API.CONSUMER.CREATE.*.* out.> $JS.ACK.>",
+                    "$JS.API.CONSUMER.CREATE.SECRET.> out.closed"),
+            rules("_INBOX.> s.> S", "hidden.>"),
+            0,
+            0);
 
     private final JetStreamFixture js = new JetStreamFixture();
 
@@ -57,14 +60,18 @@ class CopyRulesTest {
 
     @Test
     void shouldRefuseAnOriginOnWhichTheUserMayConsumeOnlyOneFilter() {
-        create(JetStreamFixture.user("user", "$JS.API.STREAM.> $JS.API.CONSUMER.CREATE.O.*.o.a", "_INBOX.>"), "'mirror':{'name':'O'}");
+        create(
+                JetStreamFixture.user("user", "$JS.API.STREAM.> $JS.API.CONSUMER.CREATE.O.*.o.a", "_INBOX.>"),
+                "'mirror':{'name':'O'}");
 
         assertThat(js.answer()).contains("permissions violation for origin");
     }
 
     @Test
     void shouldAcceptWhatTheUserCouldReadAndPublishItself() {
-        create(new StubSender("user", USER, 1), "'sources':[{'name':'O','filter_subject':'o.>'}],'republish':{'dest':'out.a.>'}");
+        create(
+                new StubSender("user", USER, 1),
+                "'sources':[{'name':'O','filter_subject':'o.>'}],'republish':{'dest':'out.a.>'}");
 
         assertThat(js.answers).isEmpty();
         assertThat(js.commands).hasSize(1);

@@ -15,7 +15,7 @@ public sealed interface Command
                 PurgeStream,
                 DeleteMessage,
                 Publish,
-Copy,
+                Copy,
                 Ack,
                 OpenSession,
                 CloseSession,

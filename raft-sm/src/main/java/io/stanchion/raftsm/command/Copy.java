@@ -17,7 +17,8 @@ import io.stanchion.raftsm.model.stream.Streams;
  *
  * @param records those of {@code run}, or the reference to a large message
  */
-public record Copy(String account, String name, PublishProto run, ByteString records) implements Command, AppendLarge.Message {
+public record Copy(String account, String name, PublishProto run, ByteString records)
+        implements Command, AppendLarge.Message {
     public static String check(PublishProto run) {
         CopyProto step = run.getCopy();
         int count = StreamRecords.count(run.getRecords());
@@ -44,7 +45,8 @@ public record Copy(String account, String name, PublishProto run, ByteString rec
             return StreamReplies.NOT_FOUND;
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        return StreamReplies.of(stream.origins().copy(run, records, state.settings().jetStream(), out), out);
+        return StreamReplies.of(
+                stream.origins().copy(run, records, state.settings().jetStream(), out), out);
     }
 
     @Override
@@ -55,6 +57,8 @@ public record Copy(String account, String name, PublishProto run, ByteString rec
     @Override
     public Owner owner(MachineState state) {
         Stream stream = state.streams().get(account, name);
-        return stream == null ? Owner.adminOf(Streams.channelName(account, name)) : stream.channel().owner();
+        return stream == null
+                ? Owner.adminOf(Streams.channelName(account, name))
+                : stream.channel().owner();
     }
 }

@@ -1,11 +1,11 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
-import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.bridge.Bridge;
@@ -27,9 +27,9 @@ public record DeleteStream(String account, String name) implements Command {
             state.deleteChannel(stream.channel(), out);
         } else {
             state.deleteStream(stream, out);
-if (!StreamSources.of(stream.config()).isEmpty()) {
-out.add(new TrimUnfinished()); // its origins may have kept messages for it
-}
+            if (!StreamSources.of(stream.config()).isEmpty()) {
+                out.add(new TrimUnfinished()); // its origins may have kept messages for it
+            }
         }
         return StreamReplies.of(StreamReply.getDefaultInstance(), out);
     }

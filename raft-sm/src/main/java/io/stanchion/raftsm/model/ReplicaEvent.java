@@ -19,17 +19,17 @@ public sealed interface ReplicaEvent {
     record StreamChanged(
             String account, String name, long id, @Nullable StreamConfig config) implements ReplicaEvent {}
 
-/** These streams may have something to copy from their mirror or their sources. */
-record CopiesDue(List<Long> streamIds) implements ReplicaEvent {}
+    /** These streams may have something to copy from their mirror or their sources. */
+    record CopiesDue(List<Long> streamIds) implements ReplicaEvent {}
 
-/** A stream whose configuration has {@code republish} has stored these messages. */
-record MessagesToRepublish(String account, StreamConfig config, List<Message> messages) implements ReplicaEvent {
-/**
- * @param previous the sequence of the message before it with the same subject; 0 if there is none
- * @param run its record with the length; a slice of the log entry
- */
-public record Message(long sequence, long timeNanos, long previous, ByteString run) {}
-}
+    /** A stream whose configuration has {@code republish} has stored these messages. */
+    record MessagesToRepublish(String account, StreamConfig config, List<Message> messages) implements ReplicaEvent {
+        /**
+         * @param previous the sequence of the message before it with the same subject; 0 if there is none
+         * @param run its record with the length; a slice of the log entry
+         */
+        public record Message(long sequence, long timeNanos, long previous, ByteString run) {}
+    }
 
     /**
      * This replica has applied the entry at which all replicas are compared.

@@ -90,7 +90,7 @@ public final class StreamRules {
         completeDurations(config);
         checkPolicies(config);
         completeSubjects(config);
-CopyRules.check(config.build(), user);
+        CopyRules.check(config.build(), user);
         refuseIf(
                 config.getNumReplicas() > nodes,
                 nodes == 1 ? JetStreamError.REPLICAS_NOT_SUPPORTED : JetStreamError.NO_PEERS);

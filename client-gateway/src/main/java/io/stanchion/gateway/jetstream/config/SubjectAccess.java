@@ -1,9 +1,9 @@
 package io.stanchion.gateway.jetstream.config;
 
-import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.List;
@@ -60,14 +60,15 @@ public final class SubjectAccess {
     }
 
     /** Whether a user may create a consumer with any filter on this stream. A mirror or a source reads no more than that. */
-static boolean mayConsume(Permissions user, String stream) {
-String create = "$JS.API.CONSUMER.CREATE." + stream;
-SubjectRules publish = user.publish();
-return (publish.permits(Subject.of(create)) || publish.permits(Subject.of(create + ".*")))
-&& !publish.denies(Subject.of(create), null) && !publish.deniesAnyOf(Subject.of(create + ".>"), null);
-}
+    static boolean mayConsume(Permissions user, String stream) {
+        String create = "$JS.API.CONSUMER.CREATE." + stream;
+        SubjectRules publish = user.publish();
+        return (publish.permits(Subject.of(create)) || publish.permits(Subject.of(create + ".*")))
+                && !publish.denies(Subject.of(create), null)
+                && !publish.deniesAnyOf(Subject.of(create + ".>"), null);
+    }
 
-/** The recipient of the messages that JetStream sends to a subject that this user has named. */
+    /** The recipient of the messages that JetStream sends to a subject that this user has named. */
     public static Recipient recipient(Login login, Permissions user, Subject subject) {
         return Recipient.ofJetStream(
                 login, login.isRestricted() && !user.publish().permits(subject));

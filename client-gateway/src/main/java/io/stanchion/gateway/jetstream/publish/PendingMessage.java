@@ -85,7 +85,7 @@ final class PendingMessage implements StreamPublication, Runnable {
 
     /** The only copy of the payload before the one into the log entry. */
     private static byte[] recordOf(Message message, Subject subject, int dataBytes) {
-ByteBuf content = message.content();
+        ByteBuf content = message.content();
         int headerBytes = message.headerBytes();
         byte[] record = new byte[StreamRecords.length(subject.length(), headerBytes, dataBytes)];
         int position = 0;

@@ -1,7 +1,5 @@
 package io.stanchion.gateway.jetstream.publish;
 
-import io.stanchion.gateway.jetstream.config.Transform;
-import io.stanchion.proto.jetstream.SubjectTransform;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
@@ -10,11 +8,13 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
+import io.stanchion.gateway.jetstream.config.Transform;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.reply.ReplyAddress;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.SubjectTransform;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class StreamCapture implements Subscriber {
     private final String fullName;
     private final PubAcks acks;
     private volatile boolean noAck;
-private volatile Transform transform = Transform.of(SubjectTransform.getDefaultInstance());
+    private volatile Transform transform = Transform.of(SubjectTransform.getDefaultInstance());
     private volatile boolean hasChangedSubjects;
     private List<String> subjects = List.of();
 
@@ -53,7 +53,7 @@ private volatile Transform transform = Transform.of(SubjectTransform.getDefaultI
         }
         subjects = config.getSubjectsList();
         noAck = config.getNoAck();
-transform = Transform.of(config.getSubjectTransform());
+        transform = Transform.of(config.getSubjectTransform());
     }
 
     PublishContext context() {
@@ -69,11 +69,11 @@ transform = Transform.of(config.getSubjectTransform());
     }
 
     /** The subject under which a message is stored. */
-Subject transform(Subject published) {
-return transform.apply(published);
-}
+    Subject transform(Subject published) {
+        return transform.apply(published);
+    }
 
-PubAcks acks() {
+    PubAcks acks() {
         return acks;
     }
 

@@ -32,10 +32,10 @@ public final class Headers {
     }
 
     public Headers(ByteString stored) {
-block = stored.toString(StandardCharsets.ISO_8859_1);
-}
+        block = stored.toString(StandardCharsets.ISO_8859_1);
+    }
 
-/** Whether the request asks for an API level that this server does not have. */
+    /** Whether the request asks for an API level that this server does not have. */
     public static boolean requireLaterApi(Message request) {
         if (request.headerBytes() == 0) {
             return false;

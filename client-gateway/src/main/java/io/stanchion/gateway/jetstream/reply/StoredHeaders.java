@@ -31,11 +31,20 @@ public final class StoredHeaders {
     }
 
     /** The headers of a copy that a source stores. */
-    public static ByteString withSource(ByteString stored, String origin, long sequence, SubjectTransform transform, ByteString subject) {
-        ByteString kept = stored.isEmpty() ? stored : ByteString.copyFrom(OF_ORIGIN.matcher(stored.toString(StandardCharsets.ISO_8859_1)).replaceAll(""), StandardCharsets.ISO_8859_1);
-        String destination = transform.getDest().isEmpty() ? ">" : transform.getDest().replaceAll("\\s", "");
+    public static ByteString withSource(
+            ByteString stored, String origin, long sequence, SubjectTransform transform, ByteString subject) {
+        ByteString kept = stored.isEmpty()
+                ? stored
+                : ByteString.copyFrom(
+                        OF_ORIGIN
+                                .matcher(stored.toString(StandardCharsets.ISO_8859_1))
+                                .replaceAll(""),
+                        StandardCharsets.ISO_8859_1);
+        String destination =
+                transform.getDest().isEmpty() ? ">" : transform.getDest().replaceAll("\\s", "");
         return withoutEnd(kept)
-                .concat(ByteString.copyFromUtf8("Nats-Stream-Source: " + origin + " " + sequence + " " + transform.getSrc() + " " + destination + " "))
+                .concat(ByteString.copyFromUtf8("Nats-Stream-Source: " + origin + " " + sequence + " "
+                        + transform.getSrc() + " " + destination + " "))
                 .concat(subject)
                 .concat(END_OF_HEADERS);
     }

@@ -31,19 +31,22 @@ class JetStreamCopiesIT {
 
     @JetStreamCheck(103)
     void shouldRepublishWithTheStoredHeadersAndThePreviousSequenceOfTheSubject(JetStreamClient js) throws IOException {
-        js.tryCreateStream("'republish':{'src':'s.>','dest':'s.again.>'}").fails(500, 10052, "stream configuration for republish destination forms a cycle");
+        js.tryCreateStream("'republish':{'src':'s.>','dest':'s.again.>'}")
+                .fails(500, 10052, "stream configuration for republish destination forms a cycle");
         js.createStream("'republish':{'src':'s.*','dest':'rep.{{wildcard(1)}}'}");
         JetStreamInbox republished = js.subscribe("rep.>");
         js.publish("s.a", "one", "Color: red").succeeds();
         js.store("s.not.matched", "s.a");
 
-        JetStreamFrame first = republished.next().hasHeader("Nats-Subject", "s.a").hasHeader("Nats-Last-Sequence", 0);
+        JetStreamFrame first =
+                republished.next().hasHeader("Nats-Subject", "s.a").hasHeader("Nats-Last-Sequence", 0);
         assertThat(first.subject()).isEqualTo("rep.a");
         assertThat(first.body()).isEqualTo("one");
         assertThat(first.headerBlock()).startsWith("NATS/1.0\r\nColor: red\r\nNats-Stream: S\r\n");
         republished.next().hasHeader("Nats-Sequence", 3).hasHeader("Nats-Last-Sequence", 1);
 
-        js.updateStream("'republish':{'src':'>','dest':'rep.>','headers_only':true}").succeeds();
+        js.updateStream("'republish':{'src':'>','dest':'rep.>','headers_only':true}")
+                .succeeds();
         js.publish("s.b", "four").succeeds();
         assertThat(republished.next().hasHeader("Nats-Msg-Size", 4).body()).isEmpty();
     }
@@ -51,7 +54,8 @@ class JetStreamCopiesIT {
     @JetStreamCheck(104)
     void shouldStoreTheTransformedSubject(JetStreamClient js) throws IOException {
         js.tryCreateStream("'subject_transform':{'src':'s..a','dest':'y'}").fails(400, 10155);
-        js.tryCreateStream("'subject_transform':{'src':'s.*','dest':'y.{{wildcard(2)}}'}").fails(400, 10156);
+        js.tryCreateStream("'subject_transform':{'src':'s.*','dest':'y.{{wildcard(2)}}'}")
+                .fails(400, 10156);
         js.createStream("'subject_transform':{'src':'s.*.*','dest':'y.{{wildcard(2)}}'}");
         js.store("s.a.b", "s.c");
         js.getMessage(1).has("'message':{'subject':'y.b'}");
@@ -63,7 +67,8 @@ class JetStreamCopiesIT {
         js.createStream("'consumer_limits':{'max_ack_pending':10,'inactive_threshold':600000000000}");
         js.createConsumer().has("'config':{'max_ack_pending':10,'inactive_threshold':600000000000}");
         js.putConsumer("D", "'ack_policy':'explicit','max_ack_pending':11").fails(400, 10121);
-        js.putConsumer("D", "'ack_policy':'explicit','inactive_threshold':600000000001").fails(400, 10153);
+        js.putConsumer("D", "'ack_policy':'explicit','inactive_threshold':600000000001")
+                .fails(400, 10153);
         js.updateStream("'consumer_limits':{'max_ack_pending':9}").fails(500, 10069);
     }
 
@@ -73,10 +78,12 @@ class JetStreamCopiesIT {
         js.deleteMessage(1).succeeds();
         create(js, "M", "'mirror':{'name':'S','filter_subject':'s.a'}").has("'mirror':{'name':'S'}");
         awaitState(js, "M", "'messages':2,'first_seq':3,'last_seq':5");
-        assertThat(get(js, "M", 5).json().get("message")).isEqualTo(js.getMessage(5).json().get("message"));
+        assertThat(get(js, "M", 5).json().get("message"))
+                .isEqualTo(js.getMessage(5).json().get("message"));
         get(js, "M", 4).fails(404, 10037);
 
-        js.api("CONSUMER.CREATE.M.C", "'stream_name':'M','config':{'durable_name':'C','ack_policy':'explicit'}").has("'num_pending':2");
+        js.api("CONSUMER.CREATE.M.C", "'stream_name':'M','config':{'durable_name':'C','ack_policy':'explicit'}")
+                .has("'num_pending':2");
         JetStreamInbox pulled = js.ask("$JS.API.CONSUMER.MSG.NEXT.M.C", "{'batch':3}");
         pulled.receives(3, 5);
         js.store("s.b", "s.b", "s.a");
@@ -98,7 +105,12 @@ class JetStreamCopiesIT {
         js.assertState("'consumer_count':0");
 
         String fourth = js.getMessage(4).text("/message/time");
-        update(js, "T", "'sources':[{'name':'S','filter_subject':'s.b','opt_start_time':'" + fourth + "'}," + source + "]").succeeds();
+        update(
+                        js,
+                        "T",
+                        "'sources':[{'name':'S','filter_subject':'s.b','opt_start_time':'" + fourth + "'}," + source
+                                + "]")
+                .succeeds();
         awaitState(js, "T", "'messages':3");
         js.store("s.a");
         awaitState(js, "T", "'messages':4");
@@ -110,7 +122,8 @@ class JetStreamCopiesIT {
     @JetStreamCheck(106)
     void shouldWaitForAnOriginAndFollowOneThatIsCreatedAgain(JetStreamClient js) throws IOException {
         create(js, "T", "'sources':[{'name':'S'}]").succeeds();
-        create(js, "M", "'mirror':{'name':'S'},'mirror_direct':true,'allow_direct':true").succeeds();
+        create(js, "M", "'mirror':{'name':'S'},'mirror_direct':true,'allow_direct':true")
+                .succeeds();
         js.api("STREAM.INFO.M").has("'mirror':{'active':-1}");
         js.createStream();
         js.store("s.a", "s.a");
@@ -154,7 +167,8 @@ class JetStreamCopiesIT {
         js.createStream("'allow_rollup_hdrs':true");
         create(js, "O", "'subjects':['o']").succeeds();
         create(js, "M", "'mirror':{'name':'S'},'allow_rollup_hdrs':true").succeeds();
-        create(js, "T", "'sources':[{'name':'S'},{'name':'O'}],'duplicate_window':120000000000").succeeds();
+        create(js, "T", "'sources':[{'name':'S'},{'name':'O'}],'duplicate_window':120000000000")
+                .succeeds();
         js.publish("s.a", "x", "Nats-Msg-Id: 1", "Nats-Expected-Stream: S").succeeds();
         awaitState(js, "M", "'messages':1");
         awaitState(js, "T", "'messages':1");

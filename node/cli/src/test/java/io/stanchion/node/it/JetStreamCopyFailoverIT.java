@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
-import io.stanchion.testkit.Soak;
-import io.stanchion.testkit.Timeouts;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.api.MessageInfo;
+import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.Timeouts;
+import java.io.IOException;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 
 /** Mirrors and sources across leader changes and restarts, and with large messages. */
 @Soak
@@ -52,16 +52,21 @@ class JetStreamCopyFailoverIT {
     }
 
     private static JetStreamClient connect(TestCluster cluster) throws IOException {
-        return new JetStreamClient(new JetStreamServer.Nodes(cluster), cluster.awaitFollower().clientPort());
+        return new JetStreamClient(
+                new JetStreamServer.Nodes(cluster), cluster.awaitFollower().clientPort());
     }
 
     private static void assertCopies(JetStreamClient js) throws IOException {
         long last = ROUNDS * (2L * PAIRS + 1) - 2;
-        eventually(() -> js.api("STREAM.INFO.M").has("'mirror':{'lag':0},'state':{'messages':" + ROUNDS * PAIRS + ",'last_seq':" + last + "}"));
-        eventually(() -> assertThat(js.api("STREAM.INFO.T").number("/sources/0/lag")).isZero());
+        eventually(() -> js.api("STREAM.INFO.M")
+                .has("'mirror':{'lag':0},'state':{'messages':" + ROUNDS * PAIRS + ",'last_seq':" + last + "}"));
+        eventually(() ->
+                assertThat(js.api("STREAM.INFO.T").number("/sources/0/lag")).isZero());
         js.api("STREAM.INFO.T").has("'state':{'messages':" + ROUNDS * PAIRS + "}");
-        assertThat(js.api("STREAM.MSG.GET.M", "'seq':101").json().get("message")).isEqualTo(js.getMessage(101).json().get("message"));
-        js.api("CONSUMER.CREATE.M.C", "'stream_name':'M','config':{'name':'C','ack_policy':'none'}").succeeds();
+        assertThat(js.api("STREAM.MSG.GET.M", "'seq':101").json().get("message"))
+                .isEqualTo(js.getMessage(101).json().get("message"));
+        js.api("CONSUMER.CREATE.M.C", "'stream_name':'M','config':{'name':'C','ack_policy':'none'}")
+                .succeeds();
         js.ask("$JS.API.CONSUMER.MSG.NEXT.M.C", "{'batch':3}").receives(1, 3, 5);
         js.api("CONSUMER.DELETE.M.C").succeeds();
     }
@@ -77,16 +82,19 @@ class JetStreamCopyFailoverIT {
             Subscription republished = library.subscribe("rep.s.large");
             library.publish("s.a", "before".getBytes(UTF_8));
             library.publish("s.large", large);
-            assertThat(library.request("s.a", "after".getBytes(UTF_8), Timeouts.TIMEOUT)).isNotNull();
+            assertThat(library.request("s.a", "after".getBytes(UTF_8), Timeouts.TIMEOUT))
+                    .isNotNull();
             create(js, "M", "'mirror':{'name':'S'},'allow_direct':true").succeeds();
-            create(js, "T", "'sources':[{'name':'M'}],'republish':{'dest':'rep.>'}").succeeds();
+            create(js, "T", "'sources':[{'name':'M'}],'republish':{'dest':'rep.>'}")
+                    .succeeds();
 
             Message message = republished.nextMessage(Timeouts.TIMEOUT);
             assertThat(message.getData()).isEqualTo(large);
             assertThat(message.getHeaders().getFirst("Nats-Stream-Source")).startsWith("M 2 ");
             eventually(() -> js.api("STREAM.INFO.T").has("'state':{'messages':3}"));
             js.api("STREAM.DELETE.S").succeeds();
-            JetStreamOptions patient = JetStreamOptions.builder().requestTimeout(Timeouts.TIMEOUT).build();
+            JetStreamOptions patient =
+                    JetStreamOptions.builder().requestTimeout(Timeouts.TIMEOUT).build();
             MessageInfo mirrored = library.jetStreamManagement(patient).getMessage("M", 2);
             assertThat(mirrored.getData()).isEqualTo(large);
         }

@@ -1,12 +1,12 @@
 package io.stanchion.raftsm.command.batch;
 
-import io.stanchion.raftsm.command.Copy;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.command.Command;
+import io.stanchion.raftsm.command.Copy;
 import io.stanchion.raftsm.command.CreateStream;
 import io.stanchion.raftsm.command.DeleteMessage;
 import io.stanchion.raftsm.command.DeleteStream;
@@ -24,7 +24,8 @@ final class StreamCodec {
             return "a stream without a name, or of an invalid account";
         }
         return switch (command.getActionCase()) {
-            case PUBLISH -> command.getPublish().hasCopy() ? Copy.check(command.getPublish()) : Publish.check(command.getPublish());
+            case PUBLISH ->
+                command.getPublish().hasCopy() ? Copy.check(command.getPublish()) : Publish.check(command.getPublish());
             case CREATE -> check(command.getName(), command.getCreate());
             case UPDATE -> check(command.getName(), command.getUpdate());
             case DELETE, PURGE, DELETE_MESSAGE -> "";
@@ -44,7 +45,11 @@ final class StreamCodec {
             case PUBLISH -> {
                 PublishProto run = command.getPublish();
                 yield CommandCodec.withUpload(
-                        proto, run.hasCopy() ? new Copy(account, name, run, run.getRecords()) : new Publish(account, name, ownerOf(command), run.getRecords(), run.getConditionsList()));
+                        proto,
+                        run.hasCopy()
+                                ? new Copy(account, name, run, run.getRecords())
+                                : new Publish(
+                                        account, name, ownerOf(command), run.getRecords(), run.getConditionsList()));
             }
             case CREATE -> new CreateStream(account, command.getCreate(), ownerOf(command));
             case UPDATE -> new UpdateStream(account, command.getUpdate());

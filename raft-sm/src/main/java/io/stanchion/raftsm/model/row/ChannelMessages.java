@@ -128,12 +128,12 @@ public final class ChannelMessages {
     }
 
     /** Sets the next sequence of a stream, which must append a message now. */
-public void skipTo(long sequence) {
-totals.add(sequence - 1 - last, 0);
-last = sequence - 1;
-}
+    public void skipTo(long sequence) {
+        totals.add(sequence - 1 - last, 0);
+        last = sequence - 1;
+    }
 
-public void append(int count, long timestampNanos, ByteString records) {
+    public void append(int count, long timestampNanos, ByteString records) {
         int size = runs.append(last + 1, count, timestampNanos, records);
         chain = row.fingerprint().next(chain, last + 1, count, timestampNanos, records);
         if (first > last) {

@@ -47,9 +47,9 @@ final class ContentEditor {
     private @Nullable OpenRun open;
 
     /** Of the messages that are appended. */
-private long timestampNanos;
+    private long timestampNanos;
 
-private record Removal(RunDirectory run, BitSet offsets) {}
+    private record Removal(RunDirectory run, BitSet offsets) {}
 
     /** Collects the records of a run. Usually they are one slice of the command. */
     private static final class OpenRun {
@@ -90,7 +90,7 @@ private record Removal(RunDirectory run, BitSet offsets) {}
         this.out = out;
         content = stream.content();
         index = content.index;
-timestampNanos = out.timeNanos();
+        timestampNanos = out.timeNanos();
     }
 
     StreamContent content() {
@@ -118,16 +118,16 @@ timestampNanos = out.timeNanos();
     }
 
     /** Gives the next message a sequence after the last one, and a timestamp. Sequences that are left out become holes. */
-void continueAt(long sequence, long timeNanos) {
-if (sequence != content.last + 1 || timeNanos != timestampNanos) {
-closeRun();
-stream.channel().messages().skipTo(sequence);
-content.last = sequence - 1;
-timestampNanos = Math.max(timeNanos, stream.channel().lastTimestampNanos());
-}
-}
+    void continueAt(long sequence, long timeNanos) {
+        if (sequence != content.last + 1 || timeNanos != timestampNanos) {
+            closeRun();
+            stream.channel().messages().skipTo(sequence);
+            content.last = sequence - 1;
+            timestampNanos = Math.max(timeNanos, stream.channel().lastTimestampNanos());
+        }
+    }
 
-/**
+    /**
      * Stores a message under the next sequence, and returns the row of its subject.
      *
      * @param row the result of {@link #subject} for this subject

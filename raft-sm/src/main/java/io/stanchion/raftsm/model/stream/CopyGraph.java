@@ -3,6 +3,7 @@ package io.stanchion.raftsm.model.stream;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.StreamSources;
 
 /** Which streams copy from which. It follows from their configurations, and has no cycle. Owned by the apply thread. */
 final class CopyGraph {
@@ -39,7 +39,9 @@ final class CopyGraph {
 
     void add(Stream target) {
         for (Origin origin : target.origins().all()) {
-            byOrigin.computeIfAbsent(new QualifiedName(target.account(), origin.source.getName()), name -> new ArrayList<>()).add(origin);
+            byOrigin.computeIfAbsent(
+                            new QualifiedName(target.account(), origin.source.getName()), name -> new ArrayList<>())
+                    .add(origin);
         }
     }
 
@@ -60,7 +62,12 @@ final class CopyGraph {
     /** The IDs of the streams that copy from this one. */
     List<Long> targetsOf(Stream stream) {
         List<Origin> readers = readersOf(stream);
-        return readers.isEmpty() ? List.of() : readers.stream().map(reader -> reader.target.channel().id()).distinct().toList();
+        return readers.isEmpty()
+                ? List.of()
+                : readers.stream()
+                        .map(reader -> reader.target.channel().id())
+                        .distinct()
+                        .toList();
     }
 
     /**
@@ -92,23 +99,33 @@ final class CopyGraph {
     @Nullable
     ApiError check(String account, StreamConfig wanted) {
         Map<String, Integer> filters = new LinkedHashMap<>();
-        StreamSources.of(wanted).forEach(source -> filters.merge(source.getName(), StreamSources.filtersOf(source).size(), Integer::sum));
+        StreamSources.of(wanted)
+                .forEach(source -> filters.merge(
+                        source.getName(), StreamSources.filtersOf(source).size(), Integer::sum));
         for (Map.Entry<String, Integer> origin : filters.entrySet()) {
             Stream from = streams.get(account, origin.getKey());
             if (from instanceof ChannelStream) {
-return Origin.IS_CHANNEL;
-} else if (from != null && wanted.getMaxMsgSize() > 0 && wanted.getMaxMsgSize() < from.config().getMaxMsgSize()) {
-                return (wanted.hasMirror() ? JetStreamError.MIRROR_MESSAGE_SIZE_TOO_SMALL : JetStreamError.SOURCE_MESSAGE_SIZE_TOO_SMALL).toProto();
+                return Origin.IS_CHANNEL;
+            } else if (from != null
+                    && wanted.getMaxMsgSize() > 0
+                    && wanted.getMaxMsgSize() < from.config().getMaxMsgSize()) {
+                return (wanted.hasMirror()
+                                ? JetStreamError.MIRROR_MESSAGE_SIZE_TOO_SMALL
+                                : JetStreamError.SOURCE_MESSAGE_SIZE_TOO_SMALL)
+                        .toProto();
             }
             int ofOthers = readersOf(account, origin.getKey()).stream()
                     .filter(reader -> !reader.target.config().getName().equals(wanted.getName()))
                     .mapToInt(reader -> reader.filter.patterns().size())
                     .sum();
             if (ofOthers + origin.getValue() > FILTERS_MAX) {
-                return JetStreamError.INVALID_CONFIG.with("stream " + origin.getKey() + " has too many mirrors and sources, maximum allowed is " + FILTERS_MAX + " filters in total");
+                return JetStreamError.INVALID_CONFIG.with("stream " + origin.getKey()
+                        + " has too many mirrors and sources, maximum allowed is " + FILTERS_MAX + " filters in total");
             }
         }
-        return leadsTo(account, filters.keySet(), wanted.getName()) ? JetStreamError.INVALID_CONFIG.with("detected cycle") : null;
+        return leadsTo(account, filters.keySet(), wanted.getName())
+                ? JetStreamError.INVALID_CONFIG.with("detected cycle")
+                : null;
     }
 
     /** Whether a stream is among these origins, or among those from which they copy in turn. */
@@ -118,7 +135,10 @@ return Origin.IS_CHANNEL;
         while (!open.isEmpty() && !seen.contains(name)) {
             Stream stream = streams.get(account, open.remove());
             if (stream != null) {
-                StreamSources.of(stream.config()).stream().map(StreamSource::getName).filter(seen::add).forEach(open::add);
+                StreamSources.of(stream.config()).stream()
+                        .map(StreamSource::getName)
+                        .filter(seen::add)
+                        .forEach(open::add);
             }
         }
         return seen.contains(name);

@@ -12,4 +12,5 @@ import io.stanchion.raftsm.delivery.pending.SequenceRanges;
  * @param ranges their sequences in the origin; may be empty
  * @param command for these ranges, still without sequences and times
  */
-public record CopyStep(String account, StreamConfig config, StreamSource source, SequenceRanges ranges, CopyProto command) {}
+public record CopyStep(
+        String account, StreamConfig config, StreamSource source, SequenceRanges ranges, CopyProto command) {}

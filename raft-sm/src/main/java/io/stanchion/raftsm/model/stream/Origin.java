@@ -1,19 +1,19 @@
 package io.stanchion.raftsm.model.stream;
 
-import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.stream.CopyPosition;
 import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.StreamSources;
 
 /** The mirror or one source of a stream, and how far it is copied. The stream that it names need not exist. Owned by the apply thread. */
 final class Origin {
     static final ApiError IS_CHANNEL = JetStreamError.NOT_SUPPORTED.with("a channel of NATS Streaming as an origin");
 
-final Stream target;
+    final Stream target;
     final StreamSource source;
     final SubjectFilter filter;
     CopyPosition position;
@@ -44,19 +44,22 @@ final Stream target;
 
     /** @param from null if there is no such stream */
     SourceInfo info(@Nullable Stream from) {
-        SourceInfo.Builder info = SourceInfo.newBuilder().setSource(source).setActiveTimeNanos(position.getActiveNanos());
+        SourceInfo.Builder info =
+                SourceInfo.newBuilder().setSource(source).setActiveTimeNanos(position.getActiveNanos());
         if (from == null) {
             return info.setError(JetStreamError.STREAM_NOT_FOUND.toProto()).build();
         } else if (from instanceof ChannelStream) {
-return info.setError(IS_CHANNEL).build();
-}
+            return info.setError(IS_CHANNEL).build();
+        }
         StreamContent content = from.content();
         if (target.config().hasMirror() && target.content().last() > content.last()) {
-            info.setError(JetStreamError.MIRROR_FAILED.with(
-                    "the origin was created again and is behind this mirror; create the mirror again to copy all its messages"));
+            info.setError(
+                    JetStreamError.MIRROR_FAILED.with(
+                            "the origin was created again and is behind this mirror; create the mirror again to copy all its messages"));
         } else if (position.hasError()) {
             info.setError(position.getError());
         }
-        return info.setLag(Math.max(0, Math.min(content.messages(), content.last() - next(from) + 1))).build();
+        return info.setLag(Math.max(0, Math.min(content.messages(), content.last() - next(from) + 1)))
+                .build();
     }
 }

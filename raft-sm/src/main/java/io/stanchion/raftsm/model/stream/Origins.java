@@ -1,7 +1,8 @@
 package io.stanchion.raftsm.model.stream;
 
-import io.stanchion.proto.jetstream.SourceInfo;
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamSource;
@@ -19,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.StreamSources;
 
 /**
  * The mirror or the sources of one stream. The leader reads the messages of a {@link CopyStep}, and one command stores them and moves the
@@ -41,24 +41,32 @@ public final class Origins {
         version = stored.getVersion();
         for (StreamSource source : StreamSources.of(config)) {
             int index = origins.size();
-            origins.add(new Origin(stream, source, index < stored.getPositionsCount() ? stored.getPositions(index) : CopyPosition.getDefaultInstance()));
+            origins.add(new Origin(
+                    stream,
+                    source,
+                    index < stored.getPositionsCount()
+                            ? stored.getPositions(index)
+                            : CopyPosition.getDefaultInstance()));
         }
     }
 
     void addTo(StreamRow.Builder row) {
         if (version > 0) {
-            row.getOriginsBuilder().setVersion(version).addAllPositions(origins.stream().map(origin -> origin.position).toList());
+            row.getOriginsBuilder()
+                    .setVersion(version)
+                    .addAllPositions(
+                            origins.stream().map(origin -> origin.position).toList());
         }
     }
 
     void addTo(StreamInfo.Builder info) {
         for (Origin origin : origins) {
             SourceInfo progress = origin.info(streams.get(stream.account(), origin.source.getName()));
-if (stream.config().hasMirror()) {
-info.setMirror(progress);
-} else {
-info.addSources(progress);
-}
+            if (stream.config().hasMirror()) {
+                info.setMirror(progress);
+            } else {
+                info.addSources(progress);
+            }
         }
     }
 
@@ -67,10 +75,10 @@ info.addSources(progress);
     }
 
     /** A channel of NATS Streaming is never copied: it has permissions of its own, and may be exposed after the copy was configured. */
-private @Nullable Stream streamOf(Origin origin) {
-Stream named = streams.get(stream.account(), origin.source.getName());
-return named instanceof ChannelStream ? null : named;
-}
+    private @Nullable Stream streamOf(Origin origin) {
+        Stream named = streams.get(stream.account(), origin.source.getName());
+        return named instanceof ChannelStream ? null : named;
+    }
 
     /** Follows the configuration of the stream. A source that stays keeps its position. */
     void configure() {
@@ -81,7 +89,10 @@ return named instanceof ChannelStream ? null : named;
         Map<StreamSource, CopyPosition> positions = new LinkedHashMap<>();
         origins.forEach(origin -> positions.put(StreamSources.identityOf(origin.source), origin.position));
         origins = wanted.stream()
-                .map(source -> new Origin(stream, source, positions.getOrDefault(StreamSources.identityOf(source), CopyPosition.getDefaultInstance())))
+                .map(source -> new Origin(
+                        stream,
+                        source,
+                        positions.getOrDefault(StreamSources.identityOf(source), CopyPosition.getDefaultInstance())))
                 .toList();
         version++;
     }
@@ -92,7 +103,9 @@ return named instanceof ChannelStream ? null : named;
             int index = (int) ((version + i) % origins.size());
             Origin origin = origins.get(index);
             Stream from = streamOf(origin);
-            if (from != null && (!origin.hasBegun(from) || origin.next(from) <= from.content().last())) {
+            if (from != null
+                    && (!origin.hasBegun(from)
+                            || origin.next(from) <= from.content().last())) {
                 return stepOf(index, from);
             }
         }
@@ -121,7 +134,9 @@ return named instanceof ChannelStream ? null : named;
     /** Applies a step. If the stream refuses a message, the position stays before it, and the reply has the error. */
     public StreamReply copy(PublishProto run, ByteString records, JetStreamLimits limits, EffectCollector out) {
         CopyProto step = run.getCopy();
-        boolean isCurrent = step.getStreamId() == stream.channel().id() && step.getVersion() == version && step.getOriginIndex() < origins.size();
+        boolean isCurrent = step.getStreamId() == stream.channel().id()
+                && step.getVersion() == version
+                && step.getOriginIndex() < origins.size();
         Origin origin = isCurrent ? origins.get(step.getOriginIndex()) : null;
         Stream from = origin == null ? null : streamOf(origin);
         if (origin == null || from == null || from.channel().id() != step.getOriginId()) {
@@ -131,7 +146,8 @@ return named instanceof ChannelStream ? null : named;
         if (step.getSequencesCount() > 0 && step.getSequences(0) < first) {
             return StreamReply.getDefaultInstance();
         }
-        StreamReply stored = stream.publish(records, limits, out, publication -> publication.copy(step, run.getConditionsList()));
+        StreamReply stored =
+                stream.publish(records, limits, out, publication -> publication.copy(step, run.getConditionsList()));
         origin.position = positionAfter(step, stored, origin.firstCopied(from), out.timeNanos());
         version++;
         stream.channel().changed();
@@ -144,7 +160,10 @@ return named instanceof ChannelStream ? null : named;
     }
 
     private static CopyPosition positionAfter(CopyProto step, StreamReply stored, long firstCopied, long nowNanos) {
-        CopyPosition.Builder position = CopyPosition.newBuilder().setOriginId(step.getOriginId()).setLast(step.getLast()).setActiveNanos(nowNanos);
+        CopyPosition.Builder position = CopyPosition.newBuilder()
+                .setOriginId(step.getOriginId())
+                .setLast(step.getLast())
+                .setActiveNanos(nowNanos);
         int copied = step.getSequencesCount();
         for (UnstoredRecords unstored : stored.getExceptionsList()) {
             if (unstored.hasError()) {
@@ -152,6 +171,7 @@ return named instanceof ChannelStream ? null : named;
                 position.setLast(step.getSequences(copied) - 1).setError(unstored.getError());
             }
         }
-        return position.setFirst(firstCopied == 0 && copied > 0 ? step.getSequences(0) : firstCopied).build();
+        return position.setFirst(firstCopied == 0 && copied > 0 ? step.getSequences(0) : firstCopied)
+                .build();
     }
 }

@@ -1,19 +1,19 @@
 package io.stanchion.raftsm.model.stream;
 
-import io.stanchion.proto.stream.CopyProto;
-import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.CopyProto;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishConditions.Rollup;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.proto.stream.UnstoredRecords;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,17 +49,17 @@ sealed class Publication permits ChannelPublication {
 
     private final List<MessagesToRepublish.Message> toRepublish = new ArrayList<>();
 
-/** Null unless the records come from another stream. */
-private @Nullable CopyProto copy;
+    /** Null unless the records come from another stream. */
+    private @Nullable CopyProto copy;
 
-private boolean isStopped;
+    private boolean isStopped;
 
-// The present message
+    // The present message
     private ByteString subject = ByteString.EMPTY;
     private int start;
     private int size;
-private long sequence;
-private long timeNanos;
+    private long sequence;
+    private long timeNanos;
 
     Publication(Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
         this.stream = stream;
@@ -73,12 +73,12 @@ private long timeNanos;
     }
 
     /** As {@link #apply}, but stops at the first message that is refused. A mirror keeps the sequences and times of its origin. */
-final StreamReply copy(CopyProto step, List<PublishConditions> conditions) {
-copy = step;
-return apply(conditions);
-}
+    final StreamReply copy(CopyProto step, List<PublishConditions> conditions) {
+        copy = step;
+        return apply(conditions);
+    }
 
-StreamReply apply(List<PublishConditions> conditions) {
+    StreamReply apply(List<PublishConditions> conditions) {
         long firstSequence = editor.content().last + 1;
         int next = 0;
         for (int index = 0; !isStopped && record.next(); index++) {
@@ -88,16 +88,16 @@ StreamReply apply(List<PublishConditions> conditions) {
                 subject = record.subject();
             }
             size = sizeOfMessage();
-CopyProto mirrored = config.hasMirror() ? copy : null;
-sequence = mirrored == null ? editor.content().last + 1 : mirrored.getSequences(index);
-timeNanos = mirrored == null ? out.timeNanos() : mirrored.getTimesNanos(index);
+            CopyProto mirrored = config.hasMirror() ? copy : null;
+            sequence = mirrored == null ? editor.content().last + 1 : mirrored.getSequences(index);
+            timeNanos = mirrored == null ? out.timeNanos() : mirrored.getTimesNanos(index);
             publish(index, hasConditions ? conditions.get(next++) : UNCONDITIONAL);
             start = record.end();
         }
         if (!toRepublish.isEmpty()) {
-stream.republish(toRepublish);
-}
-StreamReply.Builder reply = StreamReply.newBuilder().setFirstSequence(firstSequence);
+            stream.republish(toRepublish);
+        }
+        StreamReply.Builder reply = StreamReply.newBuilder().setFirstSequence(firstSequence);
         exceptions.forEach(reply::addExceptions);
         return reply.build();
     }
@@ -123,7 +123,7 @@ StreamReply.Builder reply = StreamReply.newBuilder().setFirstSequence(firstSeque
         }
         if (error != null || duplicateOf != 0) {
             addException(index, duplicateOf, error);
-isStopped = error != null && copy != null;
+            isStopped = error != null && copy != null;
         }
     }
 
@@ -230,12 +230,13 @@ isStopped = error != null && copy != null;
     /** A message that no consumer needs takes a sequence like any other, and is removed at once. */
     void store(Rollup rollup, boolean isNeeded) {
         if (isNeeded && config.hasRepublish()) {
-toRepublish.add(new MessagesToRepublish.Message(sequence, timeNanos, lastOfSubject(""), records.substring(start, record.end())));
-}
-if (rollup == Rollup.ALL) {
+            toRepublish.add(new MessagesToRepublish.Message(
+                    sequence, timeNanos, lastOfSubject(""), records.substring(start, record.end())));
+        }
+        if (rollup == Rollup.ALL) {
             editor.clear();
         }
-editor.continueAt(sequence, timeNanos);
+        editor.continueAt(sequence, timeNanos);
         SubjectRow row = editor.append(subject, editor.subject(subject), size, records, start, record.end());
         subject = row.subject; // the next message is likely to have it too, and the same object is found fastest
 

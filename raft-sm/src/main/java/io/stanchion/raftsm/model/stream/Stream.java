@@ -1,7 +1,5 @@
 package io.stanchion.raftsm.model.stream;
 
-import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
-import java.util.function.Function;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
@@ -21,9 +19,11 @@ import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ public sealed class Stream permits ChannelStream {
     private final long createdNanos;
     private final MessageIds ids;
     private final Charge charge;
-private final Origins origins;
+    private final Origins origins;
 
     private StreamConfig config;
     private StreamContent content;
@@ -63,7 +63,7 @@ private final Origins origins;
         content = new StreamContent(streams.index(), stored.getContent());
         ids = new MessageIds(streams.index(), streams::newId, stored.getMessageIds());
         origins = new Origins(streams, this, config, stored.getOrigins());
-sweepFirst = stored.getSweepFirst();
+        sweepFirst = stored.getSweepFirst();
         sweepLast = stored.getSweepLast();
         charge = channel.budget().newCharge(channel.owner());
         charge.set(MemoryCost.ofStream(config));
@@ -79,8 +79,8 @@ sweepFirst = stored.getSweepFirst();
                 .setMessageIds(ids.toRow())
                 .setSweepFirst(sweepFirst)
                 .setSweepLast(sweepLast);
-origins.addTo(row);
-return row.build();
+        origins.addTo(row);
+        return row.build();
     }
 
     public Channel channel() {
@@ -109,10 +109,10 @@ return row.build();
     }
 
     public Origins origins() {
-return origins;
-}
+        return origins;
+    }
 
-MessageIds ids() {
+    MessageIds ids() {
         return ids;
     }
 
@@ -132,8 +132,8 @@ MessageIds ids() {
                 .setConfig(config())
                 .setCreatedNanos(createdNanos)
                 .setState(state);
-origins.addTo(info);
-return info.build();
+        origins.addTo(info);
+        return info.build();
     }
 
     long firstTimeNanos() {
@@ -151,7 +151,7 @@ return info.build();
             sweepLater(content.first, content.last);
         }
         config = wanted;
-origins.configure();
+        origins.configure();
         charge.set(MemoryCost.ofStream(config));
         count();
         channel.changed();
@@ -175,10 +175,14 @@ origins.configure();
 
     public StreamReply publish(
             ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
-return publish(records, limits, out, publication -> publication.apply(conditions));
-}
+        return publish(records, limits, out, publication -> publication.apply(conditions));
+    }
 
-final StreamReply publish(ByteString records, JetStreamLimits limits, EffectCollector out, Function<Publication, StreamReply> action) {
+    final StreamReply publish(
+            ByteString records,
+            JetStreamLimits limits,
+            EffectCollector out,
+            Function<Publication, StreamReply> action) {
         expireIds(out);
         ContentEditor editor = edit(Cause.LIMITS, out);
         enforceAge(editor, out);
@@ -235,11 +239,11 @@ final StreamReply publish(ByteString records, JetStreamLimits limits, EffectColl
         return config.getRetention() == Retention.LIMITS
                 ? sequence -> false
                 : neededOf(subject).negate();
-}
+    }
 
-final LongPredicate neededOf(ByteString subject) {
-return streams.copies().neededOf(this, subject);
-}
+    final LongPredicate neededOf(ByteString subject) {
+        return streams.copies().neededOf(this, subject);
+    }
 
     /** Removes what is beyond the limits, as far as the work of this entry allows. Returns whether nothing is left. */
     boolean enforce(EffectCollector out) {
@@ -344,10 +348,10 @@ return streams.copies().neededOf(this, subject);
     }
 
     final void republish(List<MessagesToRepublish.Message> messages) {
-streams.addEvent(new MessagesToRepublish(account, config, messages));
-}
+        streams.addEvent(new MessagesToRepublish(account, config, messages));
+    }
 
-/** Drops all messages at once, and returns the new content. */
+    /** Drops all messages at once, and returns the new content. */
     StreamContent replaceContent() {
 
         streams.index().drop(content.space);
@@ -360,9 +364,9 @@ streams.addEvent(new MessagesToRepublish(account, config, messages));
         channel.messages().keep(content.first, content.bytes);
         count();
         consumers.onChanged(change, out);
-if (!change.stored().isEmpty()) {
-streams.announceCopies(streams.copies().targetsOf(this));
-}
+        if (!change.stored().isEmpty()) {
+            streams.announceCopies(streams.copies().targetsOf(this));
+        }
         for (Channel view : channel.views()) {
             out.onMemberChanged(view);
         }

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.model.stream;
 
-import io.stanchion.raftsm.model.ReplicaEvent.CopiesDue;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
@@ -17,6 +16,7 @@ import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.ReplicaEvent;
+import io.stanchion.raftsm.model.ReplicaEvent.CopiesDue;
 import io.stanchion.raftsm.model.ReplicaEvent.StreamChanged;
 import io.stanchion.raftsm.model.index.Index;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
@@ -48,7 +48,7 @@ public final class Streams {
     private final TreeMap<Name, Stream> byName = new TreeMap<>();
     private final StorageQuota quota = new StorageQuota();
     private final CopyGraph copies = new CopyGraph(this);
-private final StoreTotals totals = new StoreTotals();
+    private final StoreTotals totals = new StoreTotals();
     private List<ReplicaEvent> events = List.of();
     private Work work = Work.ofEntry();
     private long overheadBytes;
@@ -143,7 +143,7 @@ private final StoreTotals totals = new StoreTotals();
                 ? new Stream(this, channel, row)
                 : new ChannelStream(this, channel, row);
         channel.attach(stream);
-copies.add(stream);
+        copies.add(stream);
         byId.put(channel.id(), stream);
         byName.put(new Name(row.getAccount(), row.getConfig().getName()), stream);
         return stream;
@@ -160,9 +160,9 @@ copies.add(stream);
         if (error == null) {
             error = checkOverlap(account, stream, wanted);
         }
-if (error == null) {
-error = copies.check(account, wanted);
-}
+        if (error == null) {
+            error = copies.check(account, wanted);
+        }
         if (error == null && !(stream instanceof ChannelStream)) {
             error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
         }
@@ -181,8 +181,8 @@ error = copies.check(account, wanted);
         } else if ((present.getRetention() == Retention.WORKQUEUE) != (wanted.getRetention() == Retention.WORKQUEUE)) {
             return JetStreamError.RETENTION_NOT_UPDATABLE.toProto();
         } else if (wanted.hasMirror() && !wanted.getMirror().equals(present.getMirror())) {
-return JetStreamError.MIRROR_NOT_UPDATABLE.toProto();
-} else if (present.getSealed() && !wanted.getSealed()) {
+            return JetStreamError.MIRROR_NOT_UPDATABLE.toProto();
+        } else if (present.getSealed() && !wanted.getSealed()) {
             return JetStreamError.CANNOT_UNSEAL.toProto();
         } else if (present.getDenyDelete() && !wanted.getDenyDelete()) {
             return JetStreamError.CANNOT_CANCEL_DENY_DELETE.toProto();
@@ -252,10 +252,10 @@ return JetStreamError.MIRROR_NOT_UPDATABLE.toProto();
     /** Gives a stream a configuration that has passed {@link #check}. */
     public void update(Stream stream, StreamConfig config, EffectCollector out) {
         boolean hadOrigins = !stream.origins().all().isEmpty();
-copies.remove(stream);
-stream.configure(config, out);
-copies.add(stream);
-if (!stream.enforce(out) || hadOrigins) {
+        copies.remove(stream);
+        stream.configure(config, out);
+        copies.add(stream);
+        if (!stream.enforce(out) || hadOrigins) {
             out.add(new TrimUnfinished());
         }
         announce(stream, config);
@@ -264,7 +264,7 @@ if (!stream.enforce(out) || hadOrigins) {
     /** Removes the stream part of a channel that is being deleted, or is not exposed any more. */
     public void remove(Stream stream) {
         copies.remove(stream);
-stream.delete();
+        stream.delete();
         byId.remove(stream.channel().id());
         byName.remove(new Name(stream.account(), stream.config().getName()));
         announce(stream, null);
@@ -298,25 +298,29 @@ stream.delete();
     }
 
     private void announce(Stream stream, @Nullable StreamConfig config) {
-addEvent(new StreamChanged(stream.account(), stream.config().getName(), stream.channel().id(), config));
-if (config != null) {
-announceCopies(copies.targetsOf(stream));
-announceCopies(stream.origins().all().isEmpty() ? List.of() : List.of(stream.channel().id()));
-}
-}
+        addEvent(new StreamChanged(
+                stream.account(), stream.config().getName(), stream.channel().id(), config));
+        if (config != null) {
+            announceCopies(copies.targetsOf(stream));
+            announceCopies(
+                    stream.origins().all().isEmpty()
+                            ? List.of()
+                            : List.of(stream.channel().id()));
+        }
+    }
 
-void announceCopies(List<Long> targets) {
-if (!targets.isEmpty()) {
-addEvent(new CopiesDue(targets));
-}
-}
+    void announceCopies(List<Long> targets) {
+        if (!targets.isEmpty()) {
+            addEvent(new CopiesDue(targets));
+        }
+    }
 
-void addEvent(ReplicaEvent event) {
-if (events.isEmpty()) {
-events = new ArrayList<>(2);
-}
-events.add(event);
-}
+    void addEvent(ReplicaEvent event) {
+        if (events.isEmpty()) {
+            events = new ArrayList<>(2);
+        }
+        events.add(event);
+    }
 
     /** Removes and returns the events since the last call, in order. */
     public List<ReplicaEvent> drainEvents() {
@@ -330,10 +334,10 @@ events.add(event);
     }
 
     CopyGraph copies() {
-return copies;
-}
+        return copies;
+    }
 
-StorageQuota quota() {
+    StorageQuota quota() {
         return quota;
     }
 

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.store.stream;
 
-import io.stanchion.raftsm.model.stream.CopyStep;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.SubjectFilter;
@@ -11,6 +10,7 @@ import io.stanchion.proto.jetstream.StreamState;
 import io.stanchion.proto.jetstream.SubjectCount;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.CopyStep;
 import io.stanchion.raftsm.model.stream.Matches;
 import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.model.stream.StreamContent;
@@ -239,11 +239,13 @@ public final class StreamReader {
     }
 
     /** What a stream should copy next from its mirror or its sources; null if there is nothing. */
-public @Nullable CopyStep nextCopy(long id) {
-return locked(() -> Optional.ofNullable(state.streams().byId(id)).map(stream -> stream.origins().nextStep())).orElse(null);
-}
+    public @Nullable CopyStep nextCopy(long id) {
+        return locked(() -> Optional.ofNullable(state.streams().byId(id))
+                        .map(stream -> stream.origins().nextStep()))
+                .orElse(null);
+    }
 
-// Queries of the caller. The results are null if there is no such stream.
+    // Queries of the caller. The results are null if there is no such stream.
 
     /** Runs a query between two entries. It holds up apply, so its {@link Work} must be bounded. */
     public <T> @Nullable T read(long id, Function<StreamContent, T> query) {

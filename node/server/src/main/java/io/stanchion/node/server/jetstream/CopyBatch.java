@@ -9,6 +9,7 @@ import io.stanchion.gateway.jetstream.reply.StoredHeaders;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.SubjectTransform;
 import io.stanchion.proto.stream.CopyProto;
@@ -21,7 +22,6 @@ import io.stanchion.raftsm.store.codec.MessageReader;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import io.stanchion.proto.StreamSources;
 
 /** Reads the messages of one {@link CopyStep}, as many as fit into one command, and builds that command. Owned by {@code jetstream-copy}. */
 final class CopyBatch implements MessageReader.ReferenceSink {
@@ -108,9 +108,11 @@ final class CopyBatch implements MessageReader.ReferenceSink {
             addConditions(new Headers(headers));
         }
         if (!step.config().hasMirror()) {
-            headers = StoredHeaders.withSource(headers, step.source().getName(), sequence, configured.get(match), original);
+            headers = StoredHeaders.withSource(
+                    headers, step.source().getName(), sequence, configured.get(match), original);
         }
-        ByteString record = Records.of(StreamRecords.of(UnsafeByteOperations.unsafeWrap(stored.array()), headers, message.data()));
+        ByteString record =
+                Records.of(StreamRecords.of(UnsafeByteOperations.unsafeWrap(stored.array()), headers, message.data()));
         records.add(record);
         bytes += record.size();
         copy.addSequences(sequence).addTimesNanos(timestampNanos);
@@ -143,9 +145,10 @@ final class CopyBatch implements MessageReader.ReferenceSink {
     }
 
     CommandProto.Builder command() {
-        return CommandProto.newBuilder().setStream(StreamCommand.newBuilder()
-                .setAccount(step.account())
-                .setName(step.config().getName())
-                .setPublish(run.setRecords(ByteString.copyFrom(records)).setCopy(copy)));
+        return CommandProto.newBuilder()
+                .setStream(StreamCommand.newBuilder()
+                        .setAccount(step.account())
+                        .setName(step.config().getName())
+                        .setPublish(run.setRecords(ByteString.copyFrom(records)).setCopy(copy)));
     }
 }

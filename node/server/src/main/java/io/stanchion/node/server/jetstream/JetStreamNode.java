@@ -52,8 +52,8 @@ public final class JetStreamNode implements AutoCloseable {
     private final LeaderQueries queries;
     private final CallServer server;
     private final CallForwarder calls;
-private final StreamCopier copier;
-private final Republisher republisher;
+    private final StreamCopier copier;
+    private final Republisher republisher;
     private final JetStreamResources resources = new JetStreamResources();
     private final AtomicBoolean isProposalOutdated = new AtomicBoolean(true);
 
@@ -73,8 +73,8 @@ private final Republisher republisher;
         this.group = new RaftGroupInfo(
                 config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
         this.copier = new StreamCopier(parts);
-this.republisher = new Republisher(parts, catalog);
-this.queries = new LeaderQueries(parts, catalog, group);
+        this.republisher = new Republisher(parts, catalog);
+        this.queries = new LeaderQueries(parts, catalog, group);
         this.server = new CallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
         this.calls = new CallForwarder(
                 parts.calls(),
@@ -198,8 +198,8 @@ this.queries = new LeaderQueries(parts, catalog, group);
         offerSettings();
         queries.onLeaderReady();
         server.onLeaderReady(term);
-copier.onLeaderReady();
-republisher.setLeading(true);
+        copier.onLeaderReady();
+        republisher.setLeading(true);
         if (group.nodeCount() > 1) {
             parts.calls().timers().schedule(0, this::announceLeader);
         }
@@ -219,8 +219,8 @@ republisher.setLeading(true);
 
     public void onNotLeader() {
         server.onNotLeader();
-copier.onNotLeader();
-republisher.setLeading(false);
+        copier.onNotLeader();
+        republisher.setLeading(false);
     }
 
     /** There may be a new leader, which needs the unanswered requests of this node. */
@@ -233,10 +233,10 @@ republisher.setLeading(false);
         if (event instanceof ReplicaEvent.StreamChanged changed) {
             catalog.onStream(changed.account(), changed.name(), changed.config());
         } else if (event instanceof ReplicaEvent.CopiesDue due) {
-copier.onDue(due.streamIds());
-} else if (event instanceof ReplicaEvent.MessagesToRepublish stored) {
-republisher.onStored(stored);
-} else if (event instanceof ReplicaEvent.Opened) {
+            copier.onDue(due.streamIds());
+        } else if (event instanceof ReplicaEvent.MessagesToRepublish stored) {
+            republisher.onStored(stored);
+        } else if (event instanceof ReplicaEvent.Opened) {
             catalog.replaceAll(parts.machine().streams().all());
         }
     }
@@ -271,8 +271,8 @@ republisher.onStored(stored);
     @Override
     public void close() {
         copier.close();
-republisher.close();
-catalog.close();
+        republisher.close();
+        catalog.close();
         calls.close();
         server.close();
         resources.close();

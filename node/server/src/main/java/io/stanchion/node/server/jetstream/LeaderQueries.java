@@ -59,7 +59,9 @@ final class LeaderQueries implements LeaderWork {
 
     @Override
     public boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater) {
-        StreamConfig stream = query.getMessage().getDirect() ? catalog.findForDirectGet(account, query.getStream()) : catalog.find(account, query.getStream());
+        StreamConfig stream = query.getMessage().getDirect()
+                ? catalog.findForDirectGet(account, query.getStream())
+                : catalog.find(account, query.getStream());
         if (query.hasAccountInfo() || query.hasStreams()) {
             readLater.run();
         } else if (stream == null) {
@@ -146,7 +148,7 @@ final class LeaderQueries implements LeaderWork {
     private QueryReply message(String account, String name, MessageQuery query) {
         StreamReader reader = machine.streams();
         StreamConfig direct = query.getDirect() ? catalog.findForDirectGet(account, name) : null;
-StreamEntry stream = reader.find(account, direct == null ? name : direct.getName());
+        StreamEntry stream = reader.find(account, direct == null ? name : direct.getName());
         if (stream == null) {
             return failure(JetStreamError.STREAM_NOT_FOUND.toProto());
         }

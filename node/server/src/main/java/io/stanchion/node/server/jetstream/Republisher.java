@@ -39,8 +39,10 @@ final class Republisher implements AutoCloseable {
 
     private final JetStreamParts parts;
     private final StreamCatalog catalog;
-    private final Semaphore freeBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_PART));
-    private final ExecutorService thread = new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("jetstream-republish", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final Semaphore freeBytes =
+            new Semaphore((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_PART));
+    private final ExecutorService thread = new ScheduledThreadPoolExecutor(
+            1, new DefaultThreadFactory("jetstream-republish", true), new ThreadPoolExecutor.DiscardPolicy());
     private volatile long warnedNanos = System.nanoTime() - WARNING_PAUSE_NANOS;
     private volatile boolean isLeading;
 
@@ -59,14 +61,20 @@ final class Republisher implements AutoCloseable {
         if (!isLeading || service == null) {
             return;
         }
-        int bytes = stored.messages().stream().mapToInt(message -> OVERHEAD_BYTES + message.run().size()).sum();
+        int bytes = stored.messages().stream()
+                .mapToInt(message -> OVERHEAD_BYTES + message.run().size())
+                .sum();
         if (!freeBytes.tryAcquire(bytes)) {
             onDropped(stored);
             return;
         }
         // A slice would keep its whole log entry in memory.
         List<MessagesToRepublish.Message> copies = stored.messages().stream()
-                .map(message -> new MessagesToRepublish.Message(message.sequence(), message.timeNanos(), message.previous(), UnsafeByteOperations.unsafeWrap(message.run().toByteArray())))
+                .map(message -> new MessagesToRepublish.Message(
+                        message.sequence(),
+                        message.timeNanos(),
+                        message.previous(),
+                        UnsafeByteOperations.unsafeWrap(message.run().toByteArray())))
                 .toList();
         MessagesToRepublish waiting = new MessagesToRepublish(stored.account(), stored.config(), copies);
         thread.execute(() -> {
@@ -87,7 +95,10 @@ final class Republisher implements AutoCloseable {
             if (!CorruptDataException.reasonIn(e).isEmpty()) {
                 parts.onLeaderFault().accept("a message cannot be republished", e);
             } else if (isLeading) {
-                log.warn("messages of stream {} are not republished", stored.config().getName(), e);
+                log.warn(
+                        "messages of stream {} are not republished",
+                        stored.config().getName(),
+                        e);
             }
         }
     }
@@ -96,9 +107,15 @@ final class Republisher implements AutoCloseable {
         ByteString record = Records.first(message.run());
         LargeRecord large = LargeRecord.tryParse(record);
         StreamRecords.Fields fields = StreamRecords.parse(large == null ? record : large.reply());
-        StoredMessage head = StoredMessage.newBuilder().setSequence(message.sequence()).setTimeNanos(message.timeNanos()).setSubject(fields.subject()).setHeaders(fields.headers()).build();
+        StoredMessage head = StoredMessage.newBuilder()
+                .setSequence(message.sequence())
+                .setTimeNanos(message.timeNanos())
+                .setSubject(fields.subject())
+                .setHeaders(fields.headers())
+                .build();
         return large == null
-                ? republication.tryPublish(head, message.previous(), fields.data().size(), fields::data)
+                ? republication.tryPublish(
+                        head, message.previous(), fields.data().size(), fields::data)
                 : republication.tryPublish(head, message.previous(), large.dataBytes(), () -> dataOf(large));
     }
 
@@ -111,7 +128,10 @@ final class Republisher implements AutoCloseable {
         long now = System.nanoTime();
         if (now - warnedNanos >= WARNING_PAUSE_NANOS) {
             warnedNanos = now;
-            log.warn("messages of stream {} in account {} are stored, but not republished for lack of memory; raise the heap, or read them with a consumer", stored.config().getName(), stored.account());
+            log.warn(
+                    "messages of stream {} in account {} are stored, but not republished for lack of memory; raise the heap, or read them with a consumer",
+                    stored.config().getName(),
+                    stored.account());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.stanchion.node.server.jetstream;
 
-import java.util.Comparator;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Subject;
@@ -12,6 +11,7 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.store.stream.StreamEntry;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,18 +78,21 @@ final class StreamCatalog implements AutoCloseable {
     }
 
     /** The stream that answers the direct gets for this name: without a stream of that name, a mirror with {@code mirror_direct}. */
-@Nullable
-StreamConfig findForDirectGet(String account, String name) {
-StreamConfig stream = find(account, name);
-if (stream != null) {
-return stream.getAllowDirect() ? stream : null;
-}
-return streamsByAccount.getOrDefault(account, Map.of()).values().stream()
-.filter(mirror -> mirror.getMirrorDirect() && mirror.hasMirror() && mirror.getMirror().getName().equals(name))
-.min(Comparator.comparing(StreamConfig::getName)).orElse(null);
-}
+    @Nullable
+    StreamConfig findForDirectGet(String account, String name) {
+        StreamConfig stream = find(account, name);
+        if (stream != null) {
+            return stream.getAllowDirect() ? stream : null;
+        }
+        return streamsByAccount.getOrDefault(account, Map.of()).values().stream()
+                .filter(mirror -> mirror.getMirrorDirect()
+                        && mirror.hasMirror()
+                        && mirror.getMirror().getName().equals(name))
+                .min(Comparator.comparing(StreamConfig::getName))
+                .orElse(null);
+    }
 
-/** The running services, by account. Takes no lock. */
+    /** The running services, by account. Takes no lock. */
     Map<String, JetStreamService> services() {
         return Collections.unmodifiableMap(services);
     }

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -23,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.stanchion.proto.StreamSources;
 
 /**
  * Copies messages to mirrors and to streams with sources while this node leads. It keeps no position: each step is planned from the applied
@@ -40,7 +40,8 @@ final class StreamCopier implements AutoCloseable {
 
     private final JetStreamParts parts;
     private final Semaphore openCommands = new Semaphore(OPEN_COMMANDS_MAX);
-    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("jetstream-copy", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
+            1, new DefaultThreadFactory("jetstream-copy", true), new ThreadPoolExecutor.DiscardPolicy());
 
     /** The IDs of the streams with a step under way, and whether one has become due since it was planned. */
     private final Map<Long, Boolean> active = new ConcurrentHashMap<>();
@@ -53,7 +54,10 @@ final class StreamCopier implements AutoCloseable {
 
     void onLeaderReady() {
         isLeading = true;
-        onDue(parts.machine().streams().all().stream().filter(stream -> !StreamSources.of(stream.config()).isEmpty()).map(StreamEntry::id).toList());
+        onDue(parts.machine().streams().all().stream()
+                .filter(stream -> !StreamSources.of(stream.config()).isEmpty())
+                .map(StreamEntry::id)
+                .toList());
     }
 
     void onNotLeader() {
@@ -81,7 +85,10 @@ final class StreamCopier implements AutoCloseable {
                 if (!active.remove(id, false)) {
                     schedule(id, 0);
                 }
-            } else if (!tryPropose(step, reply -> schedule(id, reply.hasRefusal() || reply.getStream().hasError() ? retryMillis : 0))) {
+            } else if (!tryPropose(
+                    step,
+                    reply ->
+                            schedule(id, reply.hasRefusal() || reply.getStream().hasError() ? retryMillis : 0))) {
                 schedule(id, retryMillis);
             }
         } catch (RuntimeException e) {
@@ -107,7 +114,8 @@ final class StreamCopier implements AutoCloseable {
         if (large != null) {
             Upload upload = Upload.of(large.dataBytes());
             AtomicInteger offset = new AtomicInteger();
-            if (!messages.readData(large, chunk -> propose(upload.chunk(offset.getAndAdd(chunk.size()), chunk), reply -> {}))) {
+            if (!messages.readData(
+                    large, chunk -> propose(upload.chunk(offset.getAndAdd(chunk.size()), chunk), reply -> {}))) {
                 return false;
             }
             command.setUpload(upload.toProto());
