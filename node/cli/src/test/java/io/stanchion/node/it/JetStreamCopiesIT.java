@@ -9,11 +9,11 @@ import java.util.Base64;
 
 /** Subject transforms, republish, mirrors and sources. {@code S} is the origin. */
 class JetStreamCopiesIT {
-    static JsonReply create(JetStreamClient js, String name, String fields) throws IOException {
+    static JsonReply createNamed(JetStreamClient js, String name, String fields) throws IOException {
         return js.api("STREAM.CREATE." + name, "'name':'" + name + "'," + fields);
     }
 
-    private static JsonReply update(JetStreamClient js, String name, String fields) throws IOException {
+    private static JsonReply updateNamed(JetStreamClient js, String name, String fields) throws IOException {
         return js.api("STREAM.UPDATE." + name, "'name':'" + name + "'," + fields);
     }
 
@@ -76,7 +76,7 @@ class JetStreamCopiesIT {
     void shouldMirrorWithTheSameSequencesAndTimes(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.deleteMessage(1).succeeds();
-        create(js, "M", "'mirror':{'name':'S','filter_subject':'s.a'}").has("'mirror':{'name':'S'}");
+        createNamed(js, "M", "'mirror':{'name':'S','filter_subject':'s.a'}").has("'mirror':{'name':'S'}");
         awaitState(js, "M", "'messages':2,'first_seq':3,'last_seq':5");
         assertThat(get(js, "M", 5).json().get("message"))
                 .isEqualTo(js.getMessage(5).json().get("message"));
@@ -90,22 +90,22 @@ class JetStreamCopiesIT {
         pulled.receives(8);
         js.api("STREAM.INFO.M").has("'mirror':{'lag':0}");
         js.request("M", "x").hasStatus("503");
-        update(js, "M", "'mirror':{'name':'S'}").fails(400, 10055);
-        create(js, "N", "'mirror':{'name':'S'},'subjects':['n']").fails(400, 10034);
+        updateNamed(js, "M", "'mirror':{'name':'S'}").fails(400, 10055);
+        createNamed(js, "N", "'mirror':{'name':'S'},'subjects':['n']").fails(400, 10034);
     }
 
     @JetStreamCheck(106)
     void shouldSourceWithNewSequencesAndSayWhereFrom(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         String source = "{'name':'S','opt_start_seq':2,'subject_transforms':[{'src':'s.a','dest':'t.a'}]}";
-        create(js, "T", "'sources':[" + source + "]").succeeds();
+        createNamed(js, "T", "'sources':[" + source + "]").succeeds();
         awaitState(js, "T", "'messages':2,'last_seq':2");
         get(js, "T", 1).has("'message':{'subject':'t.a'}");
         assertThat(headers(js, "T", 1)).contains("Nats-Stream-Source: S 3 s.a t.a s.a");
         js.assertState("'consumer_count':0");
 
         String fourth = js.getMessage(4).text("/message/time");
-        update(
+        updateNamed(
                         js,
                         "T",
                         "'sources':[{'name':'S','filter_subject':'s.b','opt_start_time':'" + fourth + "'}," + source
@@ -121,8 +121,8 @@ class JetStreamCopiesIT {
 
     @JetStreamCheck(106)
     void shouldWaitForAnOriginAndFollowOneThatIsCreatedAgain(JetStreamClient js) throws IOException {
-        create(js, "T", "'sources':[{'name':'S'}]").succeeds();
-        create(js, "M", "'mirror':{'name':'S'},'mirror_direct':true,'allow_direct':true")
+        createNamed(js, "T", "'sources':[{'name':'S'}]").succeeds();
+        createNamed(js, "M", "'mirror':{'name':'S'},'mirror_direct':true,'allow_direct':true")
                 .succeeds();
         js.api("STREAM.INFO.M").has("'mirror':{'active':-1}");
         js.createStream();
@@ -141,11 +141,11 @@ class JetStreamCopiesIT {
     @JetStreamCheck(106)
     void shouldKeepTheMessagesOfAWorkQueueUntilTheCopyHasRoomForThem(JetStreamClient js) throws IOException {
         js.createStreamOfFive("'retention':'workqueue'");
-        create(js, "T", "'sources':[{'name':'S'}],'max_msgs':2,'discard':'new'").succeeds();
+        createNamed(js, "T", "'sources':[{'name':'S'}],'max_msgs':2,'discard':'new'").succeeds();
         awaitState(js, "S", "'messages':3,'first_seq':3");
         awaitState(js, "T", "'messages':2");
 
-        update(js, "T", "'sources':[{'name':'S'}]").succeeds();
+        updateNamed(js, "T", "'sources':[{'name':'S'}]").succeeds();
         awaitState(js, "S", "'messages':0");
         awaitState(js, "T", "'messages':5");
     }
@@ -153,7 +153,7 @@ class JetStreamCopiesIT {
     @JetStreamCheck(106)
     void shouldCountACopyAsInterestUntilItIsDeleted(JetStreamClient js) throws IOException {
         js.createStream("'retention':'interest'");
-        create(js, "M", "'mirror':{'name':'S'},'max_msgs':1,'discard':'new'").succeeds();
+        createNamed(js, "M", "'mirror':{'name':'S'},'max_msgs':1,'discard':'new'").succeeds();
         js.store("s.a", "s.a");
         awaitState(js, "M", "'messages':1");
         awaitState(js, "S", "'messages':1,'first_seq':2");
@@ -165,9 +165,9 @@ class JetStreamCopiesIT {
     @JetStreamCheck(106)
     void shouldCopyRollUpsAndDropDuplicatesOfSeveralSources(JetStreamClient js) throws IOException {
         js.createStream("'allow_rollup_hdrs':true");
-        create(js, "O", "'subjects':['o']").succeeds();
-        create(js, "M", "'mirror':{'name':'S'},'allow_rollup_hdrs':true").succeeds();
-        create(js, "T", "'sources':[{'name':'S'},{'name':'O'}],'duplicate_window':120000000000")
+        createNamed(js, "O", "'subjects':['o']").succeeds();
+        createNamed(js, "M", "'mirror':{'name':'S'},'allow_rollup_hdrs':true").succeeds();
+        createNamed(js, "T", "'sources':[{'name':'S'},{'name':'O'}],'duplicate_window':120000000000")
                 .succeeds();
         js.publish("s.a", "x", "Nats-Msg-Id: 1", "Nats-Expected-Stream: S").succeeds();
         awaitState(js, "M", "'messages':1");

@@ -1,7 +1,7 @@
 package io.stanchion.node.it;
 
 import static io.stanchion.node.it.JetStreamClient.eventually;
-import static io.stanchion.node.it.JetStreamCopiesIT.create;
+import static io.stanchion.node.it.JetStreamCopiesIT.createNamed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,8 +27,8 @@ class JetStreamCopyFailoverIT {
         try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED, 3)) {
             try (JetStreamClient js = connect(cluster)) {
                 js.createStream();
-                create(js, "M", "'mirror':{'name':'S','filter_subject':'s.a'}").succeeds();
-                create(js, "T", "'sources':[{'name':'M'}]").succeeds();
+                createNamed(js, "M", "'mirror':{'name':'S','filter_subject':'s.a'}").succeeds();
+                createNamed(js, "T", "'sources':[{'name':'M'}]").succeeds();
             }
             for (int round = 0; round < ROUNDS; round++) {
                 try (JetStreamClient js = connect(cluster)) {
@@ -84,8 +84,8 @@ class JetStreamCopyFailoverIT {
             library.publish("s.large", large);
             assertThat(library.request("s.a", "after".getBytes(UTF_8), Timeouts.TIMEOUT))
                     .isNotNull();
-            create(js, "M", "'mirror':{'name':'S'},'allow_direct':true").succeeds();
-            create(js, "T", "'sources':[{'name':'M'}],'republish':{'dest':'rep.>'}")
+            createNamed(js, "M", "'mirror':{'name':'S'},'allow_direct':true").succeeds();
+            createNamed(js, "T", "'sources':[{'name':'M'}],'republish':{'dest':'rep.>'}")
                     .succeeds();
 
             Message message = republished.nextMessage(Timeouts.TIMEOUT);
