@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CopyRulesTest {
     private static final Permissions USER = new Permissions(
             rules(
-                    "$JS.API.STREAM.> $JS.API.CONSUMER.CREATE.*.* out.> $JS.ACK.>",
+                    "_INBOX.> $JS.API.STREAM.> $JS.API.CONSUMER.CREATE.*.* out.> $JS.ACK.>",
                     "$JS.API.CONSUMER.CREATE.SECRET.> out.closed"),
             rules("_INBOX.> s.> S", "hidden.>"),
             0,
@@ -61,7 +61,7 @@ class CopyRulesTest {
     @Test
     void shouldRefuseAnOriginOnWhichTheUserMayConsumeOnlyOneFilter() {
         create(
-                JetStreamFixture.user("user", "$JS.API.STREAM.> $JS.API.CONSUMER.CREATE.O.*.o.a", "_INBOX.>"),
+                JetStreamFixture.user("user", "_INBOX.> $JS.API.STREAM.> $JS.API.CONSUMER.CREATE.O.*.o.a", "_INBOX.>"),
                 "'mirror':{'name':'O'}");
 
         assertThat(js.answer()).contains("permissions violation for origin");

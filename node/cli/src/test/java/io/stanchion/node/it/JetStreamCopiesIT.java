@@ -141,7 +141,8 @@ class JetStreamCopiesIT {
     @JetStreamCheck(106)
     void shouldKeepTheMessagesOfAWorkQueueUntilTheCopyHasRoomForThem(JetStreamClient js) throws IOException {
         js.createStreamOfFive("'retention':'workqueue'");
-        createNamed(js, "T", "'sources':[{'name':'S'}],'max_msgs':2,'discard':'new'").succeeds();
+        createNamed(js, "T", "'sources':[{'name':'S'}],'max_msgs':2,'discard':'new'")
+                .succeeds();
         awaitState(js, "S", "'messages':3,'first_seq':3");
         awaitState(js, "T", "'messages':2");
 
@@ -153,7 +154,8 @@ class JetStreamCopiesIT {
     @JetStreamCheck(106)
     void shouldCountACopyAsInterestUntilItIsDeleted(JetStreamClient js) throws IOException {
         js.createStream("'retention':'interest'");
-        createNamed(js, "M", "'mirror':{'name':'S'},'max_msgs':1,'discard':'new'").succeeds();
+        createNamed(js, "M", "'mirror':{'name':'S'},'max_msgs':1,'discard':'new'")
+                .succeeds();
         js.store("s.a", "s.a");
         awaitState(js, "M", "'messages':1");
         awaitState(js, "S", "'messages':1,'first_seq':2");

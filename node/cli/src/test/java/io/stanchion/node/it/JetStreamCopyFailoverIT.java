@@ -27,7 +27,8 @@ class JetStreamCopyFailoverIT {
         try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED, 3)) {
             try (JetStreamClient js = connect(cluster)) {
                 js.createStream();
-                createNamed(js, "M", "'mirror':{'name':'S','filter_subject':'s.a'}").succeeds();
+                createNamed(js, "M", "'mirror':{'name':'S','filter_subject':'s.a'}")
+                        .succeeds();
                 createNamed(js, "T", "'sources':[{'name':'M'}]").succeeds();
             }
             for (int round = 0; round < ROUNDS; round++) {
