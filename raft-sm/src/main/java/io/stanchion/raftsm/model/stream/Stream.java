@@ -19,9 +19,11 @@ import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,7 @@ public sealed class Stream permits ChannelStream {
     private final long createdNanos;
     private final MessageIds ids;
     private final Charge charge;
+    private final Origins origins;
 
     private StreamConfig config;
     private StreamContent content;
@@ -59,6 +62,7 @@ public sealed class Stream permits ChannelStream {
         config = stored.getConfig();
         content = new StreamContent(streams.index(), stored.getContent());
         ids = new MessageIds(streams.index(), streams::newId, stored.getMessageIds());
+        origins = new Origins(streams, this, config, stored.getOrigins());
         sweepFirst = stored.getSweepFirst();
         sweepLast = stored.getSweepLast();
         charge = channel.budget().newCharge(channel.owner());
@@ -67,15 +71,16 @@ public sealed class Stream permits ChannelStream {
     }
 
     public StreamRow toRow() {
-        return StreamRow.newBuilder()
+        StreamRow.Builder row = StreamRow.newBuilder()
                 .setAccount(account)
                 .setConfig(config)
                 .setCreatedNanos(createdNanos)
                 .setContent(content.toRow())
                 .setMessageIds(ids.toRow())
                 .setSweepFirst(sweepFirst)
-                .setSweepLast(sweepLast)
-                .build();
+                .setSweepLast(sweepLast);
+        origins.addTo(row);
+        return row.build();
     }
 
     public Channel channel() {
@@ -103,6 +108,10 @@ public sealed class Stream permits ChannelStream {
         consumers = newConsumers;
     }
 
+    public Origins origins() {
+        return origins;
+    }
+
     MessageIds ids() {
         return ids;
     }
@@ -119,11 +128,12 @@ public sealed class Stream permits ChannelStream {
                 .setNumSubjects(present.subjects)
                 .setNumDeleted(present.holes())
                 .setConsumerCount(consumers.count());
-        return StreamInfo.newBuilder()
+        StreamInfo.Builder info = StreamInfo.newBuilder()
                 .setConfig(config())
                 .setCreatedNanos(createdNanos)
-                .setState(state)
-                .build();
+                .setState(state);
+        origins.addTo(info);
+        return info.build();
     }
 
     long firstTimeNanos() {
@@ -141,6 +151,7 @@ public sealed class Stream permits ChannelStream {
             sweepLater(content.first, content.last);
         }
         config = wanted;
+        origins.configure();
         charge.set(MemoryCost.ofStream(config));
         count();
         channel.changed();
@@ -164,12 +175,20 @@ public sealed class Stream permits ChannelStream {
 
     public StreamReply publish(
             ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
+        return publish(records, limits, out, publication -> publication.apply(conditions));
+    }
+
+    final StreamReply publish(
+            ByteString records,
+            JetStreamLimits limits,
+            EffectCollector out,
+            Function<Publication, StreamReply> action) {
         expireIds(out);
         ContentEditor editor = edit(Cause.LIMITS, out);
         enforceAge(editor, out);
         boolean wasEmpty = content.messages == 0;
         StorageQuota.Room room = streams.quota().room(account, config, limits);
-        StreamReply reply = new Publication(this, editor, room, records, out).apply(conditions);
+        StreamReply reply = action.apply(new Publication(this, editor, room, records, out));
         enforceTotals(editor);
         finish(editor, out);
         if (wasEmpty && expiryNanos() != Long.MAX_VALUE) {
@@ -219,7 +238,11 @@ public sealed class Stream permits ChannelStream {
     private LongPredicate unneededOf(ByteString subject) {
         return config.getRetention() == Retention.LIMITS
                 ? sequence -> false
-                : consumers.neededOf(subject).negate();
+                : neededOf(subject).negate();
+    }
+
+    final LongPredicate neededOf(ByteString subject) {
+        return streams.copies().neededOf(this, subject);
     }
 
     /** Removes what is beyond the limits, as far as the work of this entry allows. Returns whether nothing is left. */
@@ -324,6 +347,10 @@ public sealed class Stream permits ChannelStream {
         streams.addOverhead(bytes - (channel.bytes() - before));
     }
 
+    final void republish(List<MessagesToRepublish.Message> messages) {
+        streams.addEvent(new MessagesToRepublish(account, config, messages));
+    }
+
     /** Drops all messages at once, and returns the new content. */
     StreamContent replaceContent() {
 
@@ -337,6 +364,9 @@ public sealed class Stream permits ChannelStream {
         channel.messages().keep(content.first, content.bytes);
         count();
         consumers.onChanged(change, out);
+        if (!change.stored().isEmpty()) {
+            streams.announceCopies(streams.copies().targetsOf(this));
+        }
         for (Channel view : channel.views()) {
             out.onMemberChanged(view);
         }
