@@ -10,6 +10,7 @@ import io.stanchion.proto.jetstream.StreamState;
 import io.stanchion.proto.jetstream.SubjectCount;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.CopyStep;
 import io.stanchion.raftsm.model.stream.Matches;
 import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.model.stream.StreamContent;
@@ -235,6 +236,13 @@ public final class StreamReader {
                     .build());
         });
         return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** What a stream should copy next from its mirror or its sources; null if there is nothing. */
+    public @Nullable CopyStep nextCopy(long id) {
+        return locked(() -> Optional.ofNullable(state.streams().byId(id))
+                        .map(stream -> stream.origins().nextStep()))
+                .orElse(null);
     }
 
     // Queries of the caller. The results are null if there is no such stream.
