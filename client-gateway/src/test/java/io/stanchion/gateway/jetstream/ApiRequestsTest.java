@@ -9,7 +9,9 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StubSender;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.jetstream.config.Transform;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -226,5 +228,16 @@ class ApiRequestsTest {
 
         assertThat(js.answer()).contains("10149");
         assertThat(js.commands).isEmpty();
+    }
+
+    @Test
+    void shouldNotLetAChainOfCopiesLengthenASubjectWithoutEnd() {
+        Transform transform = Transform.of(">", "x".repeat(3_999) + ".>");
+        Subject subject = Subject.of("a");
+        for (int i = 0; i < 10; i++) {
+            subject = transform.applyToCopy(subject);
+        }
+
+        assertThat(subject.length()).isEqualTo(16_001);
     }
 }

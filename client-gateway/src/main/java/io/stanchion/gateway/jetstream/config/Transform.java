@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 public final class Transform {
     private static final String ALL = ">";
 
+    /** Each stream in a chain of copies can make a subject longer. */
+    private static final int COPIED_SUBJECT_BYTES_MAX = 16 << 10;
+
     private final Subject source;
 
     /** Null if the subjects stay as they are. */
@@ -40,6 +43,12 @@ public final class Transform {
     /** A subject that does not match stays as it is. */
     public Subject apply(Subject subject) {
         return mapping != null && matches(subject) ? mapping.apply(subject) : subject;
+    }
+
+    /** As {@link #apply}, but a subject that would become too long stays as it is. */
+    public Subject applyToCopy(Subject subject) {
+        Subject result = apply(subject);
+        return result.length() > COPIED_SUBJECT_BYTES_MAX ? subject : result;
     }
 
     /** A pattern that covers the results for all subjects that match. */

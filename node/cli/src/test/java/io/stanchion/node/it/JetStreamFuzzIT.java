@@ -64,7 +64,7 @@ class JetStreamFuzzIT {
         try (RawNatsClient nats = RawNatsClient.connect(server.port())) {
             var replies = nats.subscribe("r.a");
             for (int i = 1; i <= requests; i++) {
-                sendOne(nats, "F" + random.nextInt(2), "C" + random.nextInt(3));
+                sendOne(nats, pick(words("F0 F0 F1 F1 F2")), "C" + random.nextInt(3));
                 if (i % 20 == 0) { // so that later requests find what earlier ones have created
                     nats.roundTrip();
                     witness.api("STREAM.PURGE.S", "'filter':'s.none'").succeeds();
@@ -120,11 +120,19 @@ class JetStreamFuzzIT {
         }
     }
 
+    /** F2 is a mirror, and F1 has a source. */
     private String streamConfig(String stream) {
+        String origin = object(
+                "F0",
+                "'name':'F0'",
+                "opt_start_seq=# opt_start_time=T filter_subject=@ subject_transforms=[{'src':'>','dest':'F0.>'}]");
+        String input = stream.equals("F2")
+                ? "'mirror':" + origin
+                : "'subjects':['" + stream + ".>']" + (stream.equals("F1") ? ",'sources':[" + origin + "]" : "");
         return object(
                 stream,
-                "'name':'" + stream + "','subjects':['" + stream + ".>'],'allow_rollup_hdrs':true,'allow_direct':true",
-                "max_msgs=# max_bytes=# max_age=# max_msgs_per_subject=# max_msg_size=# max_consumers=# duplicate_window=# first_seq=# "
+                "'name':'" + stream + "','allow_rollup_hdrs':true,'allow_direct':true," + input,
+                "republish={'src':'>','dest':'r.>'} subject_transform={'src':@,'dest':@} max_msgs=# max_bytes=# max_age=# max_msgs_per_subject=# max_msg_size=# max_consumers=# duplicate_window=# first_seq=# "
                         + "retention='interest' retention='workqueue' discard='new' no_ack=true consumer_limits={'max_ack_pending':#}");
     }
 

@@ -88,18 +88,28 @@ public final class ConsumerScan {
     /** The last match up to the end of the selection; 0 if there is none. */
     private long lastOfSelection() {
         long last = content.lastOf(request.filter(), Work.unlimited());
-        for (long end = request.selectionEnd(); last > request.selectionEnd(); end -= STEP_MESSAGES) {
-            if (end < Math.max(request.first(), content.first())) {
-                return 0;
-            }
-            SequenceRanges found = content.matches(
-                            request.filter(),
-                            Math.max(1, end - STEP_MESSAGES + 1),
-                            end,
-                            STEP_MESSAGES,
-                            Work.unlimited())
-                    .ranges();
-            last = found.ranges() == 0 ? last : found.last(found.ranges() - 1);
+        if (last <= request.selectionEnd()) {
+            return last;
+        }
+        long lowest = Math.max(request.first(), content.first());
+        long end = request.selectionEnd();
+        long found = 0;
+        // The steps grow, because a mirror can have a hole of any length.
+        for (long step = STEP_MESSAGES; found == 0 && end >= lowest; step += Math.min(step, end)) {
+            long start = Math.max(lowest, end - step + 1);
+            found = lastBetween(start, end);
+            end = start - 1;
+        }
+        return found;
+    }
+
+    private long lastBetween(long start, long end) {
+        long last = 0;
+        for (long next = start; next <= end; ) {
+            Matches found = content.matches(request.filter(), next, end, STEP_MESSAGES, Work.unlimited());
+            SequenceRanges ranges = found.ranges();
+            last = ranges.ranges() == 0 ? last : ranges.last(ranges.ranges() - 1);
+            next = found.scannedUntil() + 1;
         }
         return last;
     }

@@ -59,6 +59,13 @@ final class CopyGraph {
         }
     }
 
+    /** The filters of the streams that copy from this one. */
+    int filterCount(Stream stream) {
+        return readersOf(stream).stream()
+                .mapToInt(reader -> reader.filter.patterns().size())
+                .sum();
+    }
+
     /** The IDs of the streams that copy from this one. */
     List<Long> targetsOf(Stream stream) {
         List<Origin> readers = readersOf(stream);

@@ -199,7 +199,7 @@ sealed class Publication permits ChannelPublication {
     }
 
     private LongPredicate askConsumers(ByteString about) {
-        asking.spend(Work.ofMatching(about, stream.consumers().filterCount()));
+        asking.spend(Work.ofMatching(about, stream.filterCount()));
         return stream.neededOf(about);
     }
 

@@ -240,12 +240,17 @@ public sealed class Stream permits ChannelStream {
             return sequence -> false;
         }
         Work work = streams.work();
-        work.spend(Work.ofMatching(subject, consumers.filterCount()));
+        work.spend(Work.ofMatching(subject, filterCount()));
         LongPredicate isNeeded = neededOf(subject);
         return sequence -> {
             work.spend(consumers.count() / Work.CONSUMERS_PER_MESSAGE);
             return !isNeeded.test(sequence);
         };
+    }
+
+    /** With how many filters {@link #neededOf} matches a subject. */
+    final int filterCount() {
+        return consumers.filterCount() + streams.copies().filterCount(this);
     }
 
     final LongPredicate neededOf(ByteString subject) {

@@ -21,6 +21,7 @@ import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamReply;
@@ -29,8 +30,10 @@ import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamCommands.Message;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.command.batch.BatchApplier;
+import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.consumer.ConsumerScan;
 import io.stanchion.raftsm.model.row.Changes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -396,5 +399,26 @@ class StreamTest {
         assertThat(tickUntilFinished()).isGreaterThan(1);
         assertThat(stream().content().messages()).isOne();
         assertThat(stream().content().first()).isEqualTo(2_000);
+    }
+
+    @Test
+    void shouldFindTheLastMessageBeforeAnEndlessHoleOfAMirror() {
+        long far = 1L << 62;
+        apply(StreamCommands.create(named("T")));
+        apply(StreamCommands.create(
+                config().clearSubjects().setMirror(StreamSource.newBuilder().setName("T"))));
+        CommandProto.Builder copy = publish(3, i -> "s.a").toBuilder();
+        copy.getStreamBuilder()
+                .getPublishBuilder()
+                .setCopy(Objects.requireNonNull(stream().origins().nextStep()).command().toBuilder()
+                        .addAllSequences(List.of(1L, 2L, far))
+                        .addAllTimesNanos(List.of(1L, 1L, 1L))
+                        .setLast(far));
+        apply(copy.build());
+        ScanRequest request = new ScanRequest(
+                0, SubjectFilter.of("s.a"), 1, ScanRequest.Selection.LAST, far - 1, true, 64, List.of());
+
+        assertThat(ConsumerScan.run(request, stream().content()).matches().first())
+                .isEqualTo(2);
     }
 }

@@ -102,7 +102,7 @@ final class CopyBatch implements MessageReader.ReferenceSink {
         while (match < transforms.size() - 1 && !transforms.get(match).matches(subject)) {
             match++;
         }
-        Subject stored = ofStream.apply(transforms.get(match).apply(subject));
+        Subject stored = ofStream.applyToCopy(transforms.get(match).applyToCopy(subject));
         ByteString headers = message.headers();
         if (!headers.isEmpty()) {
             addConditions(new Headers(headers));
