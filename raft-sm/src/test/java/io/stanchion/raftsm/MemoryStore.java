@@ -1,12 +1,18 @@
 package io.stanchion.raftsm;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.gateway.core.SubjectRules.Entry;
+import io.stanchion.proto.record.ChannelRecord;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.index.Index;
 import io.stanchion.raftsm.model.index.IndexKey;
 import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.model.index.IndexStore.Order;
 import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.RunIndex;
+import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,15 +76,30 @@ public final class MemoryStore implements RunIndex, IndexStore {
         return name.substring(start, end);
     }
 
-    /** An import may skip sequences once its channel is empty. The trim that has emptied it comes after the runs of the same write. */
+    /** An import may skip sequences once its channel is empty. The trim that has emptied it comes after the runs of the same write.
+     * Only a mirror may skip sequences at any time. */
     private void checkGapsAreTrimmed() {
         afterGap.forEach((channelId, first) -> {
             Long before = runs(channelId).lowerKey(first);
-            if (before != null) {
+            if (before != null && !isMirror(channelId)) {
                 throw new AssertionError("run " + first + " does not follow " + before + ", which was not trimmed");
             }
         });
         afterGap.clear();
+    }
+
+    private boolean isMirror(long channelId) {
+        Changes.Row row =
+                tables.getOrDefault(Changes.Table.CHANNELS, new TreeMap<>()).get(hex(RowKeys.of(channelId)));
+        try {
+            return row != null
+                    && ChannelRecord.parseFrom(row.value())
+                            .getStream()
+                            .getConfig()
+                            .hasMirror();
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
     }
 
     public void put(Changes.PutRun run) {

@@ -102,7 +102,7 @@ public final class JetStreamService implements AutoCloseable {
 
     /** @param config of a stream with {@code republish} */
     public Republication newRepublication(StreamConfig config) {
-        return new Republication(context, responses, config);
+        return new Republication(context, config);
     }
 
     /** The API requests that this node has received. Pulls and direct gets do not count. */

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.Charge;
@@ -8,6 +9,7 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import io.stanchion.gateway.jetstream.config.Transform;
+import io.stanchion.gateway.jetstream.publish.StreamCapture;
 import io.stanchion.gateway.jetstream.reply.ReplyAddress;
 import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.gateway.jetstream.reply.StoredHeaders;
@@ -15,25 +17,28 @@ import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes stored messages as {@code republish} in the configuration of their stream asks. They have no sender, so no service takes them for
- * requests, and no stream stores them again. Thread-safe.
+ * requests. Another stream stores a message only when it is republished for the first time, so no configuration can form a loop. Thread-safe.
  */
 public final class Republication {
     private static final Recipient ANYONE = Recipient.ofJetStream(Login.ANONYMOUS, false);
     private static final Sender SERVER = Sender.remote("");
 
+    private static final String LAST_SEQUENCE = "Nats-Last-Sequence: ";
+
     private final JetStreamContext context;
-    private final Responses responses;
+
     private final StreamConfig config;
     private final Transform transform;
 
-    Republication(JetStreamContext context, Responses responses, StreamConfig config) {
+    Republication(JetStreamContext context, StreamConfig config) {
         this.context = context;
-        this.responses = responses;
+
         this.config = config;
         transform = Transform.of(
                 config.getRepublish().getSrc(), config.getRepublish().getDest());
@@ -61,8 +66,7 @@ public final class Republication {
         ByteString headers = StoredHeaders.withPlace(
                 config.getName(),
                 message,
-                "Nats-Last-Sequence: " + previous + "\r\n"
-                        + (isHeadersOnly ? "Nats-Msg-Size: " + dataBytes + "\r\n" : ""));
+                LAST_SEQUENCE + previous + "\r\n" + (isHeadersOnly ? "Nats-Msg-Size: " + dataBytes + "\r\n" : ""));
         int bytes = headers.size() + (isHeadersOnly ? 0 : dataBytes);
         Charge charge = context.newCharge(SERVER);
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX && !charge.tryResize(bytes)) {
@@ -77,8 +81,24 @@ public final class Republication {
             }
         }
         if (body != null) {
-            responses.sendMessage(new ReplyAddress(subject, ANYONE), headers.size(), headers.concat(body), charge);
+            boolean isFirstTime =
+                    !message.getHeaders().toString(StandardCharsets.ISO_8859_1).contains(LAST_SEQUENCE);
+            Responses.withBuffer(headers.concat(body), charge, content -> {
+                router.publish(new ReplyAddress(subject, ANYONE).message(headers.size(), content));
+                if (isFirstTime) {
+                    passToStreams(new Message(subject, null, headers.size(), content, null, SERVER));
+                }
+            });
         }
         return true;
+    }
+
+    /** The sender has no permissions, so an exposed channel of NATS Streaming refuses the message. */
+    private void passToStreams(Message message) {
+        context.router().forEachPlain(message.subject(), subscriber -> {
+            if (subscriber instanceof StreamCapture stream) {
+                stream.deliver(message);
+            }
+        });
     }
 }

@@ -2,6 +2,7 @@ package io.stanchion.gateway.jetstream.reply;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Subject;
@@ -11,6 +12,7 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.Replies;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 
 /** Sends responses and status messages. Thread-safe. */
 public final class Responses {
@@ -44,9 +46,14 @@ public final class Responses {
 
     /** Sends a header block and a payload. The charge of a large message is released when all subscribers have read it. */
     public void sendMessage(ReplyAddress to, int headerBytes, ByteString content, Charge charge) {
+        withBuffer(content, charge, buffer -> router.publish(to.message(headerBytes, buffer)));
+    }
+
+    /** Passes on the content as the buffer of a message, which is valid during that call. The charge is released as in {@link #sendMessage}. */
+    public static void withBuffer(ByteString content, Charge charge, Consumer<ByteBuf> publish) {
         if (content.size() <= ChunkedBuffer.SMALL_BYTES_MAX) {
             charge.release();
-            router.publish(to.message(headerBytes, Unpooled.wrappedBuffer(content.toByteArray())));
+            publish.accept(Unpooled.wrappedBuffer(content.toByteArray()));
             return;
         }
         ChunkedBuffer chunks = new ChunkedBuffer(charge::release);
@@ -55,7 +62,7 @@ public final class Responses {
                     .toByteArray());
         }
         try {
-            router.publish(to.message(headerBytes, chunks));
+            publish.accept(chunks);
         } finally {
             chunks.release();
         }

@@ -51,6 +51,21 @@ class JetStreamCopiesIT {
         assertThat(republished.next().hasHeader("Nats-Msg-Size", 4).body()).isEmpty();
     }
 
+    @JetStreamCheck(103)
+    void shouldStoreARepublishedMessageInAnotherStreamButNotInALoop(JetStreamClient js) throws IOException {
+        js.createStream("'republish':{'src':'s.>','dest':'t.>'}");
+        createNamed(js, "T", "'subjects':['t.>'],'republish':{'src':'t.>','dest':'s.>'}")
+                .succeeds();
+        JetStreamInbox returned = js.subscribe("s.a");
+        js.store("s.a");
+        returned.next().hasHeader("Nats-Stream", "");
+        assertThat(returned.next().headerBlock()).contains("Nats-Stream: T");
+
+        js.store("t.marker");
+        eventually(() -> js.getMessage(2).has("'message':{'subject':'s.marker'}"));
+        get(js, "T", 1).has("'message':{'subject':'t.a'}");
+    }
+
     @JetStreamCheck(104)
     void shouldStoreTheTransformedSubject(JetStreamClient js) throws IOException {
         js.tryCreateStream("'subject_transform':{'src':'s..a','dest':'y'}").fails(400, 10155);

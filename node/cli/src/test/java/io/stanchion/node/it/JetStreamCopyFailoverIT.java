@@ -79,6 +79,7 @@ class JetStreamCopyFailoverIT {
         try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED + "max_payload: 8MB\n", 1);
                 JetStreamClient js = new JetStreamClient(new JetStreamServer.Nodes(cluster))) {
             js.createStream();
+            createNamed(js, "R", "'subjects':['rep.>']").succeeds();
             Connection library = js.library();
             Subscription republished = library.subscribe("rep.s.large");
             library.publish("s.a", "before".getBytes(UTF_8));
@@ -93,6 +94,7 @@ class JetStreamCopyFailoverIT {
             assertThat(message.getData()).isEqualTo(large);
             assertThat(message.getHeaders().getFirst("Nats-Stream-Source")).startsWith("M 2 ");
             eventually(() -> js.api("STREAM.INFO.T").has("'state':{'messages':3}"));
+            eventually(() -> js.api("STREAM.INFO.R").has("'state':{'messages':3}"));
             js.api("STREAM.DELETE.S").succeeds();
             JetStreamOptions patient =
                     JetStreamOptions.builder().requestTimeout(Timeouts.TIMEOUT).build();

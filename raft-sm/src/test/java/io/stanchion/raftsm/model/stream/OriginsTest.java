@@ -20,13 +20,13 @@ import io.stanchion.raftsm.model.MachineState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The steps that copy {@code S} to {@code T}. The machine restarts after each entry, so the positions must be in the rows. */
 class OriginsTest {
-    private static final StreamSource ONLY_A = StreamSource.newBuilder().setName(NAME).setFilterSubject("s.a").build();
+    private static final StreamSource ONLY_A =
+            StreamSource.newBuilder().setName(NAME).setFilterSubject("s.a").build();
 
     private final MemoryStore store = new MemoryStore();
     private MachineState state = store.restore();
@@ -35,7 +35,9 @@ class OriginsTest {
     @BeforeEach
     void createOrigin() {
         apply(StreamCommands.create(StreamCommands.config()));
-        apply(StreamCommands.publish(List.of("s.b", "s.a", "s.b", "s.a").stream().map(subject -> Message.of(subject, "x")).toList()));
+        apply(StreamCommands.publish(List.of("s.b", "s.a", "s.b", "s.a").stream()
+                .map(subject -> Message.of(subject, "x"))
+                .toList()));
     }
 
     private StreamReply apply(CommandProto command) {
@@ -110,7 +112,8 @@ class OriginsTest {
         apply(StreamCommands.update(target().setMirror(ONLY_A)));
         apply(nextStep());
 
-        assertThat(List.of(content().first(), content().last(), content().holes())).containsExactly(2L, 4L, 1L);
+        assertThat(List.of(content().first(), content().last(), content().holes()))
+                .containsExactly(2L, 4L, 1L);
         assertThat(content().contains(3)).isFalse();
         assertThat(origins().nextStep()).isNull();
     }
