@@ -2,17 +2,14 @@ package io.stanchion.raftsm;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.gateway.core.SubjectRules.Entry;
 import io.stanchion.proto.record.ChannelRecord;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.index.Index;
 import io.stanchion.raftsm.model.index.IndexKey;
 import io.stanchion.raftsm.model.index.IndexStore;
-import io.stanchion.raftsm.model.index.IndexStore.Order;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.RunIndex;
-import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
