@@ -236,9 +236,16 @@ public sealed class Stream permits ChannelStream {
     }
 
     private LongPredicate unneededOf(ByteString subject) {
-        return config.getRetention() == Retention.LIMITS
-                ? sequence -> false
-                : neededOf(subject).negate();
+        if (config.getRetention() == Retention.LIMITS) {
+            return sequence -> false;
+        }
+        Work work = streams.work();
+        work.spend(Work.ofMatching(subject, consumers.filterCount()));
+        LongPredicate isNeeded = neededOf(subject);
+        return sequence -> {
+            work.spend(consumers.count() / Work.CONSUMERS_PER_MESSAGE);
+            return !isNeeded.test(sequence);
+        };
     }
 
     final LongPredicate neededOf(ByteString subject) {
@@ -286,7 +293,7 @@ public sealed class Stream permits ChannelStream {
         }
     }
 
-    private void expireIds(EffectCollector out) {
+    void expireIds(EffectCollector out) {
         if (ids.expire(config.getDuplicateWindowNanos(), out.timeNanos())) {
             count();
             channel.changed();
