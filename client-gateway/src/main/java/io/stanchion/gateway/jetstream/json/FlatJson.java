@@ -86,9 +86,9 @@ public final class FlatJson {
         return new FlatJson(fields);
     }
 
-    private static @Nullable Object readValue(JsonParser parser) throws IOException {
+    private static @Nullable Object readValue(JsonParser parser) throws IOException, ApiException {
         return switch (parser.nextToken()) {
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> requireUnicode(parser.getText());
             case VALUE_NUMBER_INT ->
                 parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? Long.MAX_VALUE : parser.getLongValue();
             case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
@@ -99,6 +99,15 @@ public final class FlatJson {
                 yield NESTED;
             }
         };
+    }
+
+    /** JSON can name half of a surrogate pair. Protobuf would store another character, and log a stack trace each time. */
+    static String requireUnicode(String text) throws ApiException {
+        ApiException.refuseIf(
+                text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE),
+                JetStreamError.INVALID_JSON,
+                "a string is not valid Unicode");
+        return text;
     }
 
     static ApiException invalid(IOException e) {

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -58,11 +60,22 @@ public final class Json {
             if (value == null) {
                 throw new ApiException(JetStreamError.INVALID_JSON, "expected an object");
             }
+            requireUnicode(json);
             return value;
         } catch (JsonMappingException e) {
             throw new ApiException(JetStreamError.INVALID_JSON, reasonOf(e));
         } catch (IOException e) {
             throw FlatJson.invalid(e);
+        }
+    }
+
+    private static void requireUnicode(byte[] json) throws IOException, ApiException {
+        try (JsonParser parser = MAPPER.createParser(json)) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token == JsonToken.VALUE_STRING || token == JsonToken.FIELD_NAME) {
+                    FlatJson.requireUnicode(parser.getText());
+                }
+            }
         }
     }
 
