@@ -6,6 +6,7 @@ import io.stanchion.proto.stream.PurgeProgress;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.MessageSet;
 import java.util.function.LongPredicate;
 
 /** One step of a purge. It does what the work of its entry allows, and the reply says where the next step continues. */
@@ -83,7 +84,8 @@ final class Purge {
                 return;
             }
             editor.work().spend(Work.ROW + (long) Work.MESSAGE * run.length());
-            SequenceRanges ranges = run.messages().ranges(filter, first, last);
+            MessageSet messages = run.messages();
+            SequenceRanges ranges = messages.ranges(filter, first, last);
             last = run.first() - 1;
             for (int i = ranges.ranges() - 1; i >= 0 && keep > 0; i--) {
                 long kept = Math.min(keep, ranges.last(i) - ranges.first(i) + 1);
