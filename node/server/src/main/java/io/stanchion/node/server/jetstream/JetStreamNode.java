@@ -74,7 +74,7 @@ public final class JetStreamNode implements AutoCloseable {
                 config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
         this.copier = new StreamCopier(parts);
         this.republisher = new Republisher(parts, catalog);
-        this.queries = new LeaderQueries(parts, catalog, group);
+        this.queries = new LeaderQueries(parts, catalog, group, configured);
         this.server = new CallServer(parts.calls(), queries, reply -> onReplies(List.of(reply)));
         this.calls = new CallForwarder(
                 parts.calls(),
