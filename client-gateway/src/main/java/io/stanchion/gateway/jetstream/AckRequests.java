@@ -120,8 +120,9 @@ final class AckRequests {
         }
         if (body.startsWith(TERM)) {
             String reason = body.substring(TERM.length()).strip();
+            int kept = Math.min(reason.codePointCount(0, reason.length()), REASON_LENGTH_MAX);
             return ack.setKind(ConsumerAck.Kind.TERM)
-                    .setReason(reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)));
+                    .setReason(reason.substring(0, reason.offsetByCodePoints(0, kept)));
         }
         return ack.setKind(body.equals("+WPI") ? ConsumerAck.Kind.PROGRESS : ConsumerAck.Kind.UNKNOWN);
     }

@@ -25,6 +25,8 @@ class JetStreamFuzzIT {
 
     private final Random random = new Random(Long.getLong("seed", 1));
 
+    private long deliveries;
+
     private static List<String> words(String text) {
         return List.of(text.split(" ", -1));
     }
@@ -38,6 +40,8 @@ class JetStreamFuzzIT {
     @Test
     void shouldSurviveManyHostileRequestsAndRestarts() throws Exception {
         survive(3, 8_000);
+
+        assertThat(deliveries).as("the requests have reached working consumers").isGreaterThan(100);
     }
 
     private void survive(int rounds, int requests) throws Exception {
@@ -68,7 +72,9 @@ class JetStreamFuzzIT {
                 if (i % 20 == 0) { // so that later requests find what earlier ones have created
                     nats.roundTrip();
                     witness.api("STREAM.PURGE.S", "'filter':'s.none'").succeeds();
-                    replies.clear();
+                    for (var reply = replies.poll(); reply != null; reply = replies.poll()) {
+                        deliveries += reply.reply().startsWith("$JS.ACK.") ? 1 : 0;
+                    }
                 }
             }
         }
