@@ -1,20 +1,39 @@
 package io.stanchion.chaos.mutant;
 
+import io.stanchion.node.calls.LeaderWork;
 import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.LeaderReply;
+import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.QueryReply;
+import java.lang.reflect.Field;
+import java.util.function.Consumer;
 import net.bytebuddy.asm.Advice;
 
 /** Code that is woven into how a node serves JetStream. It becomes part of the node's methods, so it may use no lambdas. */
 final class JetStreamMutations {
     private JetStreamMutations() {}
 
-    /** A leader answers reads without asking whether a majority is still in its term. */
-    static final class TrustLeadership {
-        private TrustLeadership() {}
+    /** A node answers a get from its own replica, without asking the leader. */
+    static final class ReadOwnReplica {
+        private ReadOwnReplica() {}
 
-        @Advice.OnMethodExit
-        @SuppressWarnings("UnusedVariable") // what is assigned to it is returned
-        static void exit(@Advice.Return(readOnly = false) boolean isConfirmed) {
-            isConfirmed = true;
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean enter(
+                @Advice.Argument(0) LeaderRequest request,
+                @Advice.Argument(1) Consumer<LeaderReply> onReply,
+                @Advice.FieldValue("ownServer") Object ownServer)
+                throws Exception {
+            if (!request.getRead().hasMessage()) {
+                return false;
+            }
+            Field captured = ownServer.getClass().getDeclaredFields()[0]; // the lambda holds its JetStreamNode
+            captured.setAccessible(true);
+            Object node = captured.get(ownServer);
+            Field queries = node.getClass().getDeclaredField("queries");
+            queries.setAccessible(true);
+            QueryReply reply = ((LeaderWork) queries.get(node)).read(request.getAccount(), request.getRead());
+            onReply.accept(LeaderReply.newBuilder().setRead(reply).build());
+            return true;
         }
     }
 

@@ -120,12 +120,12 @@ enum Mutant {
             1,
             300,
             "lost-messages|replicas-agree|node"),
-    READ_WITHOUT_QUORUM(
-            "io.stanchion.node.calls.TermProbes",
-            "isConfirmedBy",
-            JetStreamMutations.TrustLeadership.class,
-            "pause-leader",
-            20,
+    READ_FROM_REPLICA(
+            "io.stanchion.node.calls.CallForwarder",
+            "call",
+            JetStreamMutations.ReadOwnReplica.class,
+            "pause-follower",
+            1,
             300,
             "kv-linearizability"),
     EXPECTATION_IGNORED(
