@@ -71,6 +71,7 @@ class JetStreamConfigTest {
                 .isEqualTo(JetStreamSettings.newBuilder()
                         .setEnabled(true)
                         .setDomain("east")
+                        .setHomeAccount("$G")
                         .setMaxMemoryBytes(1 << 30)
                         .setMaxAckPending(7)
                         .setMaxDuplicateWindowNanos(1_000_000_000)
@@ -109,6 +110,17 @@ class JetStreamConfigTest {
             """)
     void shouldRefuseWhatCannotCarryStreams(String text, String reason) {
         assertThat(file.problems(text, "-js")).anyMatch(problem -> problem.contains(reason));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            jetstream { expose: "a..b" }                | is neither a channel nor a pattern
+            jetstream { expose: "_INBOX.>" }            | cannot be exposed
+            jetstream { expose: "LAB/a" }               | is in an account without streaming
+            jetstream { expose: a }, accounts { A {} }  | which has no JetStream
+            """)
+    void shouldRefuseAPatternThatCanExposeNothing(String text, String reason) {
+        assertThat(file.problems(text)).anyMatch(problem -> problem.contains(reason));
     }
 
     @Test
