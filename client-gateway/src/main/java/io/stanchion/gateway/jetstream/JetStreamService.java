@@ -100,6 +100,11 @@ public final class JetStreamService implements AutoCloseable {
         advisories.publish(advisory);
     }
 
+    /** @param config of a stream with {@code republish} */
+    public Republication newRepublication(StreamConfig config) {
+        return new Republication(context, config);
+    }
+
     /** The API requests that this node has received. Pulls and direct gets do not count. */
     public long requests() {
         return api.counters().requests();

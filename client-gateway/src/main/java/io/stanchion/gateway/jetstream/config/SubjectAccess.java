@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream.config;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.List;
@@ -42,7 +43,7 @@ public final class SubjectAccess {
         return startsWithAny(subject, INTERNAL);
     }
 
-    static boolean isDeliverable(Subject subject) {
+    public static boolean isDeliverable(Subject subject) {
         return !startsWithAny(subject, NO_DELIVERIES);
     }
 
@@ -56,6 +57,15 @@ public final class SubjectAccess {
         boolean isOwnBucket = startsWithAny(pattern, BUCKETS) && user.publish().permits(pattern);
         return (isOwnBucket || user.subscribe().permits(pattern))
                 && !user.subscribe().deniesAnyOf(pattern, null);
+    }
+
+    /** Whether a user may create a consumer with any filter on this stream. A mirror or a source reads no more than that. */
+    static boolean mayConsume(Permissions user, String stream) {
+        String create = "$JS.API.CONSUMER.CREATE." + stream;
+        SubjectRules publish = user.publish();
+        return (publish.permits(Subject.of(create)) || publish.permits(Subject.of(create + ".*")))
+                && !publish.denies(Subject.of(create), null)
+                && !publish.deniesAnyOf(Subject.of(create + ".>"), null);
     }
 
     /** The recipient of the messages that JetStream sends to a subject that this user has named. */
