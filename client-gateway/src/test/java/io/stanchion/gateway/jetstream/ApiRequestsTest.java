@@ -71,7 +71,7 @@ class ApiRequestsTest {
             STREAM.CREATE.S     | {'name':'S','subjects':['_STAN.pub.>']}                           | is reserved
             STREAM.CREATE.S     | {'name':'S','num_replicas':3}                                     | 10074
             STREAM.CREATE.S     | null                                                              | invalid JSON
-            STREAM.CREATE.S     | {'name':'S','metadata':{'\\ud800':''}}                            | not valid Unicode
+            STREAM.CREATE.S     | {'name':'S','metadata':{'':'\\ud800'}}                            | not valid Unicode
             STREAM.PURGE.S      | {'filter':'\\ud800'}                                              | not valid Unicode
             STREAM.MSG.GET.S    | {'seq':1,'batch':2}                                               | batch is not supported
             STREAM.PURGE.S      | {'keep':-1}                                                       | invalid JSON
