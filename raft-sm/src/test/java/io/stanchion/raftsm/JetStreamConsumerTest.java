@@ -1,8 +1,12 @@
 package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ConsumerProgress;
+import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -10,15 +14,20 @@ import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.delivery.jetstream.Status;
+import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The exact times, counters and statuses of one consumer, with a manual clock. */
 final class JetStreamConsumerTest {
@@ -323,5 +332,60 @@ final class JetStreamConsumerTest {
         after(1);
 
         assertThat(leader.advisories).map(Advisory::getKind).endsWith(Advisory.Kind.CONSUMER_DELETED);
+    }
+
+    @Test
+    void shouldEndWaitingPullsWithTheirRestWhenTheNodeStops() {
+        create(explicit());
+        pull("i", batch(7));
+        after(0);
+
+        leader.onShutdown();
+
+        assertThat(after(0)).containsExactly("i 409 Server Shutdown Nats-Pending-Messages: 2 Nats-Pending-Bytes: 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {300, 5_000})
+    void shouldApplyAnotherAckWaitToOutstandingMessages(long millis) {
+        create(explicit().setMaxAckPending(1));
+        pull("i", batch(2));
+        after(100);
+
+        put(explicit().setMaxAckPending(1).setAckWaitNanos(millis * MILLIS));
+
+        assertThat(after(millis - 101)).isEmpty();
+        assertThat(after(1)).containsExactly("i 1 x2 #2 +4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "3, false", "5, false", "3, true", "5, true"})
+    void shouldNotPassAMessageThatTheStoreHasLost(long sequence, boolean isRedelivery) {
+        create(explicit());
+        if (isRedelivery) {
+            pull("i", batch(5));
+            after(1_000);
+        }
+        log.published.remove(sequence);
+
+        pull("i", batch(5));
+
+        assertThatThrownBy(() -> after(0)).isInstanceOf(CorruptMessageException.class);
+        assertThat(received).hasSize((int) sequence - 1);
+    }
+
+    @Test
+    void shouldRefuseAReportWithAcksThatIsAppliedInALaterTerm() {
+        create(explicit());
+        ConsumerProgress.Builder progress =
+                ConsumerProgress.newBuilder().setConsumer(1).setJetStream(JetStreamProgress.getDefaultInstance());
+        CommandProto report = CommandProto.newBuilder()
+                .setProgress(ReportProgressProto.newBuilder().setTerm(log.term).addConsumers(progress))
+                .build();
+        assertThat(leader.apply(report).hasRefusal()).isFalse();
+
+        failOver();
+
+        assertThat(leader.apply(report).hasRefusal()).isTrue();
     }
 }

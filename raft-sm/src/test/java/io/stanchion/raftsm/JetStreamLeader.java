@@ -28,6 +28,7 @@ import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.consumer.ConsumerScan;
+import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The JetStream part of a leader, for one term. Its caller decides when effects, scans, turns, timers and reports happen. */
@@ -158,6 +160,10 @@ final class JetStreamLeader implements JetStreamSink {
                         awaitingReport.add(() -> onReply.accept(reply));
                     }
                 });
+    }
+
+    void onShutdown() {
+        consumers.onShutdown();
     }
 
     ConsumerInfo info(String consumer) {
@@ -298,6 +304,13 @@ final class JetStreamLeader implements JetStreamSink {
                 visitor.onRecord(sequence, stored.timestampNanos(), stored.record(), null);
             }
         });
+    }
+
+    @Override
+    public void requireDeleted(long channelId, long first, long last) {
+        if (LongStream.rangeClosed(first, last).anyMatch(log.content()::contains)) {
+            throw new CorruptMessageException("one of " + first + ".." + last + " is missing");
+        }
     }
 
     @Override

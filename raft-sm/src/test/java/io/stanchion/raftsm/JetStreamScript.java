@@ -340,6 +340,11 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     @Override
+    public void requireDeleted(long channelId, long first, long last) {
+        throw new AssertionError("a read leaves nothing out");
+    }
+
+    @Override
     public void propose(DeleteConsumerProto command) {
         throw new AssertionError("no consumer of a script becomes inactive");
     }

@@ -5,6 +5,7 @@ import io.stanchion.gateway.connection.status.InterestStatus;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
@@ -151,7 +152,7 @@ final class ClientSubscription implements Subscriber {
 
     @Override
     public boolean deliver(Message message) {
-        if (closed || table.isUnwantedEcho(message) || !isVisible(message) || !tryClaim()) {
+        if (closed || table.isUnwantedEcho(message) || isUnwantedStatus(message) || !isVisible(message) || !tryClaim()) {
             return false;
         }
         writer.loopContext().deliver(this, JetStreamDelivery.forClient(message));
@@ -166,6 +167,14 @@ final class ClientSubscription implements Subscriber {
             claimed.addAndGet(page.count());
             writer.loopContext().deliver(this, page);
         }
+    }
+
+    /** Only the leader knows that JetStream has no responder. A client without headers would take that status for an empty answer. */
+    private boolean isUnwantedStatus(Message message) {
+        return message.recipient() != null
+                && message.reply() == null
+                && NoResponders.isStatusOf(message)
+                && !writer.options().noResponders();
     }
 
     private boolean isVisible(Message message) {

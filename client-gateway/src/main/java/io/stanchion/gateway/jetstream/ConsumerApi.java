@@ -5,6 +5,7 @@ import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.jetstream.config.ConsumerRules;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import io.stanchion.gateway.jetstream.json.ApiException;
@@ -114,12 +115,17 @@ final class ConsumerApi {
                         call, ConsumerQuery.newBuilder().setName(put.getName()).setAsCreated(reply.getCreated()));
             } else if (!bound.isEmpty()
                     && put.getUnboundSubject().isEmpty()
-                    && !call.context().service().router().hasInterest(Subject.of(bound))) {
+                    && !hasListener(call.context().service().router(), Subject.of(bound), reply.getDeliverGroup())) {
                 put(call, put.setUnboundSubject(bound));
             } else {
                 throw new ApiException(reply.getError());
             }
         });
+    }
+
+    /** @param queueGroup if it is not empty, only its members count */
+    private static boolean hasListener(Router router, Subject subject, String queueGroup) {
+        return queueGroup.isEmpty() ? router.hasInterest(subject) : router.hasGroupMember(subject, Subject.of(queueGroup));
     }
 
     static void info(ApiCall call) throws ApiException {

@@ -10,10 +10,11 @@ import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The JetStream service of one node for the clients of one account. Thread-safe.
@@ -30,9 +31,11 @@ public final class JetStreamService implements AutoCloseable {
     private final PullRequests pulls;
     private final PublishContext publishing;
 
+    /** Changed under the lock of this object. */
+    private final Map<String, StreamInterests> streams = new ConcurrentHashMap<>();
+
     // Guarded by this object
     private final List<Interest> apiInterests = new ArrayList<>();
-    private final Map<String, StreamInterests> streams = new HashMap<>();
     private boolean isClosed;
 
     /** The domain is read once, from the settings. */
@@ -67,6 +70,12 @@ public final class JetStreamService implements AutoCloseable {
 
     public synchronized void start() {
         apiInterests.addAll(api.subscribe());
+        apiInterests.add(LongAckSubjects.subscribe(context.router(), domain, this::acksOf));
+    }
+
+    private @Nullable AckRequests acksOf(String stream) {
+        StreamInterests known = streams.get(stream);
+        return known == null ? null : known.acks();
     }
 
     /** A stream was created or updated. The next publish on any thread sees its subjects. */

@@ -20,16 +20,22 @@ import java.util.Set;
 final class StreamInterests {
     private final Router router;
     private final StreamCapture capture;
+    private final AckRequests acks;
     private final List<Interest> consumers;
     private final Map<String, Interest> bySubject = new HashMap<>();
 
     StreamInterests(Router router, String name, StreamCapture capture, AckRequests acks) {
         this.router = router;
         this.capture = capture;
+        this.acks = acks;
         this.consumers = List.of(
                 router.subscribe(Subject.of(AckRequests.ACKS + name + ".>"), null, Scope.NODE, acks::onAck),
                 router.subscribe(
                         Subject.of(AckRequests.FLOW_CONTROL + name + ".*.*"), null, Scope.NODE, acks::onFlowControl));
+    }
+
+    AckRequests acks() {
+        return acks;
     }
 
     /** Subscribes before it unsubscribes, so that a subject that both configurations cover is never without its stream. */

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.jetstream.reply.ReplyAddress;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
@@ -60,5 +62,22 @@ class JetStreamRecipientTest {
         assertThat(receives(new Recipient(ROOT))).isTrue();
 
         assertThat(receives(Recipient.ofJetStream(ROOT, false))).isFalse();
+    }
+
+    @Test
+    void shouldPassOnNoRespondersOnlyIfTheClientHasAskedForIt() {
+        try (EmbeddedClient asking = new EmbeddedClient(accounts, Authenticator.OPEN)) {
+            asking.write("CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true}\r\nSUB orders 1\r\n");
+            asking.read();
+            byte[] status = NoResponders.headerBlock(Subject.of("$JS.ACK.S"));
+
+            accounts.global()
+                    .router()
+                    .publish(new ReplyAddress(Subject.of("orders"), Recipient.ofJetStream(ROOT, false))
+                            .message(status.length, Unpooled.wrappedBuffer(status)));
+
+            assertThat(asking.read()).contains("NATS/1.0 503");
+            assertThat(client.read()).isEmpty();
+        }
     }
 }

@@ -7,10 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StubSender;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Recipient;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StoredMessage;
@@ -205,5 +210,22 @@ class ApiRequestsTest {
         }
 
         assertThat(js.answer()).contains("account_info_response", "10039");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', '', false", "g, g, false", "g, '', true", "g, other, true"})
+    void shouldChangeADeliverSubjectOnlyWithoutAListenerInItsGroup(String group, String listener, boolean isChanged) {
+        js.router.subscribe(
+                Subject.of("old"), listener.isEmpty() ? null : Subject.of(listener), Scope.CLUSTER, message -> true);
+        js.ask("$JS.API.CONSUMER.CREATE.S.C", "{'stream_name':'S','config':{'deliver_subject':'new'}}");
+
+        js.applied(ReplyProto.newBuilder()
+                .setConsumer(ConsumerCommandReply.newBuilder()
+                        .setError(JetStreamError.CONSUMER_NAME_IN_USE.toProto())
+                        .setDeliverSubject("old")
+                        .setDeliverGroup(group)));
+
+        assertThat(js.commands).hasSize(isChanged ? 2 : 1);
+        assertThat(js.answers).hasSize(isChanged ? 0 : 1);
     }
 }

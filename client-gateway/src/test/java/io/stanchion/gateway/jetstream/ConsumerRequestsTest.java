@@ -141,4 +141,20 @@ class ConsumerRequestsTest {
         assertThat(js.answer()).matches("NATS/1.0 400 Bad Request - .+\r\n\r\n");
         assertThat(js.calls).isEmpty();
     }
+
+    @Test
+    void shouldAcceptTheLongFormOfAnAckOnlyForItsDomainAndWithinThePermissions() throws Exception {
+        Sender ann = JetStreamFixture.user("ann", "$JS.ACK.*.D.>", "_INBOX.>");
+        inOneIteration(() -> {
+            js.send(ROOT, "$JS.ACK.hub.hash.S.C.1.1.1.1.0", null, "", "");
+            js.send(ROOT, "$JS.ACK.hub.hash.S.C.1.2.2.1.0.random", null, "", "");
+            js.send(ROOT, "$JS.ACK.leaf.hash.S.C.1.3.3.1.0", null, "", "");
+            js.send(ROOT, "$JS.ACK.hub.hash.T.C.1.4.4.1.0", null, "", "");
+            js.send(ann, "$JS.ACK.hub.D.S.C.1.5.5.1.0", null, "", "");
+        });
+
+        assertThat(requests())
+                .extracting(request -> request.getStream() + request.getConsumer() + request.getAckedList())
+                .containsExactly("SC[1, 1]");
+    }
 }

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.MemberProgress;
+import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.command.apply.ApplyContext;
@@ -93,7 +94,10 @@ public record ReportProgress(long term, List<ConsumerProgress> consumers) implem
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         if (context.term() != term) {
-            return Outcome.NOTHING;
+            // A former leader that has not noticed its end yet must not confirm the acks of JetStream clients.
+            return consumers.stream().anyMatch(ConsumerProgress::hasJetStream)
+                    ? Outcome.refused(Refusal.Code.NO_LEADER)
+                    : Outcome.NOTHING;
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         for (ConsumerProgress report : consumers) {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -253,6 +254,11 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
     private void expire(Collection<PendingCall> calls, Predicate<PendingCall> isOver, List<Runnable> finished) {
         calls.stream().filter(isOver).forEach(call -> finished.add(finish(call, UNAVAILABLE)));
         calls.removeIf(isOver);
+    }
+
+    /** Whether all acks are committed, and all queries answered. A pull may wait for ever. */
+    public synchronized boolean hasOnlyPulls() {
+        return Stream.of(refused, unsent, sent.values()).flatMap(Collection::stream).allMatch(PendingCall::isPull);
     }
 
     /** Fails all unanswered and later calls. */

@@ -47,7 +47,7 @@ final class PendingCall {
         return OVERHEAD_BYTES + (long) DECODED_FACTOR * request.getSerializedSize();
     }
 
-    private boolean isPull() {
+    boolean isPull() {
         return request.getConsumer().hasPull();
     }
 

@@ -146,8 +146,8 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         } else if (effect instanceof ConsumerRestored restored) {
             dispatchers.restore(restored.consumer());
         } else if (effect instanceof TermBegun taken) {
+            deliveredUntilNanos = taken.deliveredUntilNanos(); // first, because a delivery to a view starts JetStream
             dispatchers.begin(taken.deliveredUntilNanos(), taken.consumers());
-            deliveredUntilNanos = taken.deliveredUntilNanos();
         } else if (effect instanceof Effect.MessagesDeleted deleted) {
             new SkippedMessages(dispatchers).onDeleted(deleted.channelId(), deleted.deleted());
         } else if (effect instanceof StreamMessagesChanged changed) {
@@ -200,6 +200,12 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                 reports.whenRecorded(() -> onReply.accept(reply));
             }
         }));
+    }
+
+    void endPulls() {
+        if (jetStream != null) {
+            jetStream.onShutdown();
+        }
     }
 
     /** Reports at once, and runs the task when the report is committed. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -213,6 +214,18 @@ public final class Leadership implements AutoCloseable {
         } catch (ExecutionException | TimeoutException e) {
             reported.cancel(false);
             log.warn("STREAM: the last acks may be lost: they were not committed in time");
+        }
+    }
+
+    /** Tells the clients of waiting pulls that this node stops, if it still leads. Blocks until that is sent, for one second at most. */
+    public void endPulls() throws InterruptedException {
+        CountDownLatch sent = new CountDownLatch(1);
+        boolean isLeading = jetStreamPorts != null && withDeliveries(deliveries -> {
+            deliveries.endPulls();
+            sent.countDown();
+        });
+        if (isLeading && !sent.await(REPORT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+            log.debug("the waiting pulls were not ended in time");
         }
     }
 

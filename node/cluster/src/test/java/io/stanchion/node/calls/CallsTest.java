@@ -287,4 +287,15 @@ class CallsTest {
         pass(CatalogBarriers.WAIT_MILLIS_MAX);
         assertThat(answeredBy()).containsExactly("NONE", "NONE");
     }
+
+    @Test
+    void shouldMakeAStoppingNodeWaitForAcksButNotForPulls() {
+        b.isCutOff = true;
+        b.forwarder.call(PULL, replies::add);
+        assertThat(b.forwarder.hasOnlyPulls()).isTrue();
+
+        b.forwarder.call(ACKS, replies::add);
+
+        assertThat(b.forwarder.hasOnlyPulls()).isFalse();
+    }
 }

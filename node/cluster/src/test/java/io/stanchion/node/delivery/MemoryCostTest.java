@@ -227,7 +227,7 @@ final class MemoryCostTest {
     }
 
     /** The serial collector leaves some garbage in place in three of four full collections. */
-    private static long usedHeapWith(Object kept) {
+    static long usedHeapWith(Object kept) {
         try {
             long least = Long.MAX_VALUE;
             for (int i = 0; i < 4; i++) {

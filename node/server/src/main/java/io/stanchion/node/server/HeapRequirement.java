@@ -41,13 +41,12 @@ public final class HeapRequirement {
 
     /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all limits at once. */
     public static Optional<String> warning(NodeConfig config, long heapBytes) {
-        double jetStreamPart = config.jetStream().isOn() ? JETSTREAM_PART : 0;
-        if (isEnough(config, heapBytes, jetStreamPart)) {
+        if (isEnough(config, heapBytes, 0)) {
             return Optional.empty();
         }
         return Optional.of(
                 "the heap of " + heapBytes / MIB + " MB is too small for clients that reach all memory limits at once;"
-                        + remedy(bytes -> isEnough(config, bytes, jetStreamPart)));
+                        + remedy(bytes -> isEnough(config, bytes, 0)));
     }
 
     /** Checks {@code max_payload} against the heap of this JVM, see {@link #check(NodeConfig, long)}. */
@@ -83,7 +82,8 @@ public final class HeapRequirement {
     private static boolean isEnough(NodeConfig config, long heapBytes, double otherPart) {
         StreamingConfig streaming = config.streaming();
         double linksPart = config.links().isOn() ? LINK_LOGINS_PART : 0;
-        double limitBytes = (PROPORTIONAL_PART + linksPart + otherPart) * heapBytes
+        double jetStreamPart = config.jetStream().isOn() ? JETSTREAM_PART : 0;
+        double limitBytes = (PROPORTIONAL_PART + linksPart + jetStreamPart + otherPart) * heapBytes
                 + HeapCheck.budgetBytes(streaming.memoryBytesMax(), heapBytes)
                 + streaming.log().parkedBytesMax()
                 + FIXED_BYTES;

@@ -359,13 +359,18 @@ public final class StanchionNode implements AutoCloseable {
         linkAssigner.handOver();
         serverLinks.becomeLameDuck();
         new GracefulShutdown(
-                        member::announceStopping,
+                        this::resign,
                         clients.gateway(),
                         replica.log()::parkedBytes,
                         replica.raft()::canStore,
                         clients::hasAnsweredAll,
                         config.cluster().elections().maxMillis())
                 .run(drainDeadline);
+    }
+
+    private void resign() throws InterruptedException {
+        member.announceStopping();
+        clients.leadership().endPulls();
     }
 
     /** Transfers leadership, stops serving, and flushes pending writes. */

@@ -51,6 +51,15 @@ class HeapRequirementTest {
                 .hasMessageContaining("set STANCHION_HEAP to at least 1024m");
     }
 
+    @Test
+    void shouldCountJetStreamBesideLargeMessages() throws Exception {
+        NodeConfig both = load("max_payload: 8MB\njetstream: enabled\nstreaming { store: memory }");
+
+        HeapRequirement.check(both, 1536 * MIB * 8 / 9);
+        assertThatThrownBy(() -> HeapRequirement.check(both, 1024 * MIB))
+                .hasMessageContaining("set STANCHION_HEAP to at least 1536m");
+    }
+
     private NodeConfig withMaxPayload(String size) throws Exception {
         return load("max_payload: " + size + "\nstreaming { store: memory }");
     }

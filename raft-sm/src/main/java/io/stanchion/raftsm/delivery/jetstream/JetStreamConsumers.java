@@ -152,6 +152,11 @@ public final class JetStreamConsumers {
         onReply.accept(ConsumerReply.newBuilder().setDeliveredUntil(until).build());
     }
 
+    /** Ends all waiting pulls, because this node stops and no other has taken over. */
+    public void onShutdown() {
+        byId.values().forEach(JetStreamDemand::onShutdown);
+    }
+
     /** Answers a query for one consumer, or for a page of consumers. A stream that does not exist has no consumers. */
     public void query(String account, Query query, Consumer<QueryReply> onReply) {
         NavigableMap<String, JetStreamDemand> ofStream = of(account, query.getStream());

@@ -272,6 +272,13 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         onEnded.run();
     }
 
+    void onShutdown() {
+        if (receivers instanceof WaitingPulls pulls) {
+            touch();
+            pulls.onShutdown();
+        }
+    }
+
     private @Nullable Status refusalOfNoWait(PullRequest request) {
         if (!cursor.isCounted() || redeliveries.firstDue() != null) {
             return null;

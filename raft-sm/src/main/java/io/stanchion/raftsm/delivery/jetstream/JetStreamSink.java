@@ -7,7 +7,7 @@ import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The leader's side of {@link JetStreamConsumers}, which calls it on its owner's thread. No call waits for the disk or the network. */
+/** The leader's side of {@link JetStreamConsumers}, which calls it on its owner's thread. Calls do not wait for the disk or the network, unless they say so. */
 public interface JetStreamSink {
     Destination.Reach reach(Destination destination);
 
@@ -36,6 +36,13 @@ public interface JetStreamSink {
 
     /** Reads {@code first..last} in order. Deleted messages may be left out. */
     void read(long channelId, long first, long last, RecordVisitor visitor);
+
+    /**
+     * Checks that the stream has deleted all of {@code first..last}, which a read has left out. This rare call may wait for the disk.
+     *
+     * @throws RuntimeException if the store has lost one of them
+     */
+    void requireDeleted(long channelId, long first, long last);
 
     /** Proposes to delete an inactive consumer. */
     void propose(DeleteConsumerProto command);

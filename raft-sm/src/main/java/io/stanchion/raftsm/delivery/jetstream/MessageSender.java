@@ -51,6 +51,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private Span wanted = Span.of(0, 0);
     private @Nullable Range due;
     private final PendingMessages redelivered = new PendingMessages();
+    private long lastRead;
     private long lastDone;
     private int deliveries;
     private long following;
@@ -218,17 +219,33 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         long end = readable < first ? last : readable;
         long sequenceBefore = parts.sequences.last();
         int bytesBefore = bytesLeft;
+        lastRead = first - 1;
         sink.read(member.channelId(), first, end, this);
-        lastDone = isStopped ? lastDone : end;
+        if (!isStopped) {
+            checkLeftOut(end);
+            lastDone = end;
+        }
         if (parts.sequences.last() > sequenceBefore) {
             averageBytes = (int) Math.max(1, (bytesBefore - bytesLeft) / (parts.sequences.last() - sequenceBefore));
             deliveredNanos = nowNanos;
         }
     }
 
+    /** The store cannot tell a deleted message from a lost one, and a consumer must not pass a lost one. */
+    private void checkLeftOut(long last) {
+        if (last > lastRead && (due == null ? parts.cursor.matches() : member.pending()).hasAny(lastRead + 1, last)) {
+            sink.requireDeleted(member.channelId(), lastRead + 1, last);
+        }
+    }
+
     @Override
     public void onRecord(long sequence, long timestampNanos, ByteString record, @Nullable LargeRecord large) {
-        if (isStopped || !isWanted(sequence)) {
+        if (isStopped) {
+            return;
+        }
+        checkLeftOut(sequence - 1);
+        lastRead = sequence;
+        if (!isWanted(sequence)) {
             return;
         }
         message.load(timestampNanos, record, large);

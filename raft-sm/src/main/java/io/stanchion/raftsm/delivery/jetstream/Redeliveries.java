@@ -56,8 +56,18 @@ final class Redeliveries {
         }
     }
 
+    /** Another ack wait or backoff also applies to the outstanding deliveries. */
     void configure(ConsumerConfig changed) {
+        ConsumerConfig former = config;
         config = changed;
+        for (Range range : pending.ranges()) {
+            long longer = waitNanos(range.redeliveries()) - waitNanos(former, range.redeliveries());
+            if (range.term() != 0 && longer != 0) {
+                pending.remove(range.first(), range.last());
+                pending.add(range.withDeadline(range.deadlineNanos() + longer));
+                member.markChanged();
+            }
+        }
     }
 
     PendingMessages exhausted() {
@@ -66,9 +76,13 @@ final class Redeliveries {
 
     /** The ack wait of a message that was redelivered this many times. */
     long waitNanos(int redeliveries) {
-        int steps = config.getBackoffNanosCount();
+        return waitNanos(config, redeliveries);
+    }
+
+    private static long waitNanos(ConsumerConfig of, int redeliveries) {
+        int steps = of.getBackoffNanosCount();
         return JetStreamMemberState.duration(
-                steps == 0 ? config.getAckWaitNanos() : config.getBackoffNanos(Math.min(redeliveries, steps - 1)));
+                steps == 0 ? of.getAckWaitNanos() : of.getBackoffNanos(Math.min(redeliveries, steps - 1)));
     }
 
     private static long roundUp(long nanos) {

@@ -20,6 +20,7 @@ public record Status(String line, String headers, String reply) {
     static final Status PUSH_BASED = new Status("409 Consumer is push based");
     static final Status RESUMED = new Status("409 Leadership Change");
     static final Status OF_ANOTHER_USER = new Status("409 Durable Belongs To Another User");
+    static final Status SHUTDOWN = new Status("409 Server Shutdown");
     static final Status DELETED = new Status("409 Consumer Deleted");
     static final Status TOO_MANY_WAITING = new Status("409 Exceeded MaxWaiting");
     static final Status TOO_LARGE = new Status("409 Message Size Exceeds MaxBytes");

@@ -257,6 +257,13 @@ final class WaitingPulls implements Receivers {
         endAll(Status.DELETED);
     }
 
+    void onShutdown() {
+        while (!pulls.isEmpty()) {
+            Pull pull = pulls.remove();
+            end(pull, pull.withRest(Status.SHUTDOWN));
+        }
+    }
+
     void endAll(Status status) {
         while (!pulls.isEmpty()) {
             end(pulls.remove(), status);

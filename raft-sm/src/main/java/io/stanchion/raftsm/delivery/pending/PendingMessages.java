@@ -139,6 +139,10 @@ public final class PendingMessages {
             return new Range(first, last, gaps, newDeadlineNanos, redeliveries, failures, 0, false);
         }
 
+        public Range withDeadline(long newDeadlineNanos) {
+            return new Range(first, last, gaps, newDeadlineNanos, redeliveries, failures, term, hasIgnoredAck);
+        }
+
         /** The same messages, delivered once more. */
         public Range redelivered(long newDeadlineNanos, long newTerm) {
             int count = redeliveries == Integer.MAX_VALUE ? Integer.MAX_VALUE : redeliveries + 1;

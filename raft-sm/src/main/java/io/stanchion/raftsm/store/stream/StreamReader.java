@@ -207,7 +207,7 @@ public final class StreamReader {
             if (sequence == null || sequence == 0) {
                 return null;
             } else if (sequence == missing) {
-                throw new CorruptMessageException("message " + sequence + " of channel " + id + " is missing");
+                throw lost(id, sequence);
             }
             StoredMessage message = load(id, sequence);
             if (message != null) {
@@ -215,6 +215,22 @@ public final class StreamReader {
             }
             missing = sequence;
         }
+    }
+
+    /**
+     * Checks messages that an earlier read of the store has not found.
+     *
+     * @throws CorruptMessageException if the stream still has one of them
+     */
+    public void requireDeleted(long id, long first, long last) {
+        Matches stored = read(id, content -> content.matches(SubjectFilter.ALL, first, last, 1, Work.step()));
+        if (stored != null && stored.ranges().ranges() > 0) {
+            throw lost(id, stored.ranges().first(0));
+        }
+    }
+
+    private static CorruptMessageException lost(long id, long sequence) {
+        return new CorruptMessageException("message " + sequence + " of channel " + id + " is missing");
     }
 
     private ByteString subjectOfChannel(long id) {

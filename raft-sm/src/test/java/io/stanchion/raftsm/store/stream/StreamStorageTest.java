@@ -3,6 +3,7 @@ package io.stanchion.raftsm.store.stream;
 import static io.stanchion.raftsm.StreamCommands.ACCOUNT;
 import static io.stanchion.raftsm.StreamCommands.NAME;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -18,6 +19,7 @@ import io.stanchion.raftsm.StreamCommands.Message;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
+import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import io.stanchion.testkit.Soak;
 import java.io.File;
 import java.io.IOException;
@@ -94,6 +96,20 @@ class StreamStorageTest {
             assertThat(replica.reader().message(replica.id(), 2))
                     .extracting(found -> found.getData().size())
                     .isEqualTo(300);
+        }
+    }
+
+    @Test
+    void shouldTellADeletedMessageFromALostOne() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.of(0, 1, 2, 3), 10);
+            put(replica, IntStream.of(0, 2), 10);
+
+            replica.reader().requireDeleted(replica.id(), 1, 1);
+            replica.reader().requireDeleted(replica.id(), 3, 3);
+            assertThatThrownBy(() -> replica.reader().requireDeleted(replica.id(), 3, 4))
+                    .isInstanceOf(CorruptMessageException.class)
+                    .hasMessageStartingWith("message 4 ");
         }
     }
 

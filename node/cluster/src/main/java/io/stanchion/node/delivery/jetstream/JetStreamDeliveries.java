@@ -134,6 +134,12 @@ public final class JetStreamDeliveries implements JetStreamSink {
         return timers.earliest();
     }
 
+    /** Ends all waiting pulls, and sends their statuses at once. */
+    public void onShutdown() {
+        consumers.onShutdown();
+        flush();
+    }
+
     public void close() {
         loader.close();
     }
@@ -307,6 +313,11 @@ public final class JetStreamDeliveries implements JetStreamSink {
                 visitor.onRecord(sequence, timestampNanos, record.reply(), record);
             }
         });
+    }
+
+    @Override
+    public void requireDeleted(long channelId, long first, long last) {
+        ports.streams().requireDeleted(channelId, first, last);
     }
 
     @Override

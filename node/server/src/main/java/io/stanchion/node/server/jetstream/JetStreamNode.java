@@ -234,9 +234,9 @@ public final class JetStreamNode implements AutoCloseable {
         return catalog.services();
     }
 
-    /** Whether no response is waiting for a reconnecting client. */
+    /** Whether no ack or query is waiting for the leader, and no response for a reconnecting client. */
     public boolean hasAnsweredAll() {
-        return services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
+        return calls.hasOnlyPulls() && services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
     }
 
     String domain() {

@@ -30,22 +30,27 @@ public final class GracefulShutdown {
 
     private static final long POLL_MILLIS = 2;
 
-    private final Runnable resignation;
+    private final Resignation resignation;
     private final NatsServer gateway;
     private final LongSupplier parkedBytes;
     private final BooleanSupplier canStore;
     private final BooleanSupplier answeredAll;
     private final long leaderlessMillisMax;
 
+    /** Tells the other nodes to send no clients here, and transfers leadership. */
+    @FunctionalInterface
+    public interface Resignation {
+        void run() throws InterruptedException;
+    }
+
     /**
-     * @param resignation tells the other nodes to send no clients here, and transfers leadership
      * @param parkedBytes the size of the proposals that are queued or in flight
      * @param canStore whether there is a leader that can answer. If other nodes are stopped too, there may be none any more
      * @param answeredAll whether no answer waits for a client that is just changing its connection
      * @param electionTimeoutMillis the longest time that a follower without a leader waits before it starts an election
      */
     public GracefulShutdown(
-            Runnable resignation,
+            Resignation resignation,
             NatsServer gateway,
             LongSupplier parkedBytes,
             BooleanSupplier canStore,
