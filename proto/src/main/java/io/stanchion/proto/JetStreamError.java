@@ -75,6 +75,31 @@ public enum JetStreamError {
     DURABLE_FIELD_NOT_SUPPORTED(10012, 30, 500, "the consumer of a NATS Streaming durable can not have {}"),
     DURABLE_IN_USE(10105, 30, 400, "clients of NATS Streaming are subscribed to this durable; stop them first"),
 
+    // Mirrors, sources and transforms
+    MIRROR_FAILED(10029, 0, 500, "{}"),
+    MIRROR_MESSAGE_SIZE_TOO_SMALL(10030, 0, 400, "stream mirror must have max message size >= source"),
+    MIRROR_WITH_SOURCES(10031, 0, 400, "stream mirrors can not also contain other sources"),
+    MIRROR_WITH_TWO_STARTS(10032, 0, 400, "stream mirrors can not have both start seq and start time configured"),
+    MIRROR_WITH_SUBJECTS(10034, 0, 400, "stream mirrors can not contain subjects"),
+    SOURCE_MESSAGE_SIZE_TOO_SMALL(10046, 0, 400, "stream source must have max message size >= target"),
+    MIRROR_NOT_UPDATABLE(10055, 0, 400, "stream mirror configuration can not be updated"),
+    DUPLICATE_SOURCE(10140, 0, 400, "duplicate source configuration detected"),
+    SOURCE_NAME_INVALID(10141, 0, 400, "sourced stream name is invalid"),
+    MIRROR_NAME_INVALID(10142, 0, 400, "mirrored stream name is invalid"),
+    MIRROR_WITH_FIRST_SEQUENCE(10143, 0, 400, "stream mirrors can not have first sequence configured"),
+    SOURCE_WITH_FILTER_AND_TRANSFORMS(
+            10144, 0, 400, "source with multiple subject transforms cannot also have a single subject filter"),
+    SOURCE_FILTER_INVALID(10145, 0, 400, "source transform source: {}"),
+    SOURCE_TRANSFORM_INVALID(10146, 0, 400, "source transform: {}"),
+    SOURCE_FILTERS_OVERLAP(10147, 0, 400, "source filters can not overlap"),
+    MIRROR_WITH_FILTER_AND_TRANSFORMS(
+            10150, 0, 400, "mirror with multiple subject transforms cannot also have a single subject filter"),
+    MIRROR_FILTER_INVALID(10151, 0, 400, "mirror transform source: {}"),
+    MIRROR_FILTERS_OVERLAP(10152, 0, 400, "mirror subject filters can not overlap"),
+    MIRROR_TRANSFORM_INVALID(10154, 0, 400, "mirror transform: {}"),
+    TRANSFORM_SOURCE_INVALID(10155, 0, 400, "stream transform source: {}"),
+    TRANSFORM_INVALID(10156, 0, 400, "stream transform: {}"),
+
     // Messages
     NO_MESSAGE_FOUND(10037, 0, 404, "no message found"),
     SEQUENCE_NOT_FOUND(10043, 0, 400, "sequence {} not found"),

@@ -15,6 +15,7 @@ import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamQuery;
@@ -84,7 +85,7 @@ final class StreamApi {
 
     /** As in nats-server, a single node reports no cluster in these replies. */
     private static StreamInfoJson infoOf(ApiCall call, StreamConfig config, StreamReply reply) {
-        StreamInfo info = StreamInfo.newBuilder()
+        StreamInfo info = withOrigins(config)
                 .setConfig(config.toBuilder().mergeFrom(reply.getLimits()))
                 .setCreatedNanos(reply.getCreatedNanos())
                 .setState(reply.getState())
@@ -94,6 +95,13 @@ final class StreamApi {
                 info,
                 cluster.getReplicasCount() == 0 ? null : cluster,
                 call.context().domain());
+    }
+
+    /** The reply of the log does not say how far the origins are copied. */
+    private static StreamInfo.Builder withOrigins(StreamConfig config) {
+        StreamInfo.Builder info = StreamInfo.newBuilder();
+        config.getSourcesList().forEach(source -> info.addSourcesBuilder().setSource(source));
+        return config.hasMirror() ? info.setMirror(SourceInfo.newBuilder().setSource(config.getMirror())) : info;
     }
 
     static void info(ApiCall call) throws ApiException {

@@ -8,11 +8,13 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.jetstream.config.SubjectAccess;
+import io.stanchion.gateway.jetstream.config.Transform;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.reply.ReplyAddress;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.SubjectTransform;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.List;
@@ -30,6 +32,7 @@ public final class StreamCapture implements Subscriber {
     private final String fullName;
     private final PubAcks acks;
     private volatile boolean noAck;
+    private volatile Transform transform = Transform.of(SubjectTransform.getDefaultInstance());
     private volatile boolean hasChangedSubjects;
     private List<String> subjects = List.of();
 
@@ -50,6 +53,7 @@ public final class StreamCapture implements Subscriber {
         }
         subjects = config.getSubjectsList();
         noAck = config.getNoAck();
+        transform = Transform.of(config.getSubjectTransform());
     }
 
     PublishContext context() {
@@ -62,6 +66,11 @@ public final class StreamCapture implements Subscriber {
 
     String fullName() {
         return fullName;
+    }
+
+    /** The subject under which a message is stored. */
+    Subject transform(Subject published) {
+        return transform.apply(published);
     }
 
     PubAcks acks() {

@@ -267,4 +267,19 @@ class JetStreamFailoverIT {
         js.consumerInfo()
                 .has("'num_ack_pending':0,'ack_floor':{'stream_seq':1}"); // consumer sequences continue after a gap
     }
+
+    @Test
+    @Soak
+    void shouldEndAWaitingPullWhenTheOnlyNodeStops() throws IOException {
+        cluster = closing(TestCluster.startWith(JetStreamServer.ENABLED, 1));
+        JetStreamClient js = closing(new JetStreamClient(new JetStreamServer.Nodes(cluster)));
+        js.createStreamOfFive();
+        js.createConsumer();
+        JetStreamInbox inbox = js.pull(7);
+        inbox.receives(1, 2, 3, 4, 5);
+
+        cluster.awaitLeader().stop();
+
+        inbox.next().hasStatus("409 Server Shutdown");
+    }
 }

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** As {@link MemoryCostTest}, for streams with the subscriptions of their gateway, and for JetStream consumers. Their scans need a real store. */
 @Soak
 final class JetStreamMemoryCostTest {
-    private static final long CHARGE_BYTES = 16 << 20;
+    private static final long CHARGE_BYTES = 8 << 20;
     private static final String ACCOUNT = "$G";
 
     private final LeaderFixture leader = new LeaderFixture();
@@ -135,7 +135,6 @@ final class JetStreamMemoryCostTest {
         store.flush(state);
         List<Changes.Row> rows = state.rows();
         long used = MemoryCostTest.usedHeapWith(List.of(this, rows)) - empty;
-        System.err.println("RATIO " + (double) (state.budget().bytes() - chargedBefore) / used + " n=" + index + " used/n=" + used / index);
 
         assertThat(state.budget().bytes() - chargedBefore).isBetween(used, factorMax * used);
     }

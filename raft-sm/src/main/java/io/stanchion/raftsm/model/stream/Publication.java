@@ -6,12 +6,14 @@ import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.CopyProto;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishConditions.Rollup;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.proto.stream.UnstoredRecords;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.EffectCollector;
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,12 +45,25 @@ sealed class Publication permits ChannelPublication {
     private final StreamRecords record;
     private final long bytesBefore;
     private final Map<ByteString, LongPredicate> needed = new LinkedHashMap<>();
+
+    /** For asking the consumers. It is not taken from the work for the limits. */
+    private final Work asking = Work.ofEntry();
+
     private final List<UnstoredRecords.Builder> exceptions = new ArrayList<>();
+
+    private final List<MessagesToRepublish.Message> toRepublish = new ArrayList<>();
+
+    /** Null unless the records come from another stream. */
+    private @Nullable CopyProto copy;
+
+    private boolean isStopped;
 
     // The present message
     private ByteString subject = ByteString.EMPTY;
     private int start;
     private int size;
+    private long sequence;
+    private long timeNanos;
 
     Publication(Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
         this.stream = stream;
@@ -61,18 +76,30 @@ sealed class Publication permits ChannelPublication {
         bytesBefore = editor.content().bytes;
     }
 
+    /** As {@link #apply}, but stops at the first message that is refused. A mirror keeps the sequences and times of its origin. */
+    final StreamReply copy(CopyProto step, List<PublishConditions> conditions) {
+        copy = step;
+        return apply(conditions);
+    }
+
     StreamReply apply(List<PublishConditions> conditions) {
         long firstSequence = editor.content().last + 1;
         int next = 0;
-        for (int index = 0; record.next(); index++) {
+        for (int index = 0; !isStopped && record.next(); index++) {
             boolean hasConditions =
                     next < conditions.size() && conditions.get(next).getIndex() == index;
             if (!record.hasSubject(subject)) {
                 subject = record.subject();
             }
             size = sizeOfMessage();
+            CopyProto mirrored = config.hasMirror() ? copy : null;
+            sequence = mirrored == null ? editor.content().last + 1 : mirrored.getSequences(index);
+            timeNanos = mirrored == null ? out.timeNanos() : mirrored.getTimesNanos(index);
             publish(index, hasConditions ? conditions.get(next++) : UNCONDITIONAL);
             start = record.end();
+        }
+        if (!toRepublish.isEmpty()) {
+            stream.republish(toRepublish);
         }
         StreamReply.Builder reply = StreamReply.newBuilder().setFirstSequence(firstSequence);
         exceptions.forEach(reply::addExceptions);
@@ -100,6 +127,7 @@ sealed class Publication permits ChannelPublication {
         }
         if (error != null || duplicateOf != 0) {
             addException(index, duplicateOf, error);
+            isStopped = error != null && copy != null;
         }
     }
 
@@ -161,9 +189,18 @@ sealed class Publication permits ChannelPublication {
         return row == null ? 0 : row.last;
     }
 
+    /** When asking the consumers has taken too long, a message counts as needed, and the sweep decides about it. */
     private boolean isNeeded() {
-        return config.getRetention() != StreamConfig.Retention.INTEREST
-                || needed.computeIfAbsent(subject, stream.consumers()::neededOf).test(editor.content().last + 1);
+        if (config.getRetention() != StreamConfig.Retention.INTEREST || !asking.isLeft()) {
+            return true;
+        }
+        asking.spend(stream.consumers().count() / Work.CONSUMERS_PER_MESSAGE);
+        return needed.computeIfAbsent(subject, this::askConsumers).test(sequence);
+    }
+
+    private LongPredicate askConsumers(ByteString about) {
+        asking.spend(Work.ofMatching(about, stream.consumers().filterCount()));
+        return stream.neededOf(about);
     }
 
     private @Nullable ApiError checkRoom(ByteString id, boolean isNeeded) {
@@ -205,11 +242,19 @@ sealed class Publication permits ChannelPublication {
 
     /** A message that no consumer needs takes a sequence like any other, and is removed at once. */
     void store(Rollup rollup, boolean isNeeded) {
+        if (isNeeded && config.hasRepublish()) {
+            toRepublish.add(new MessagesToRepublish.Message(
+                    sequence, timeNanos, lastOfSubject(""), records.substring(start, record.end())));
+        }
         if (rollup == Rollup.ALL) {
             editor.clear();
         }
+        editor.continueAt(sequence, timeNanos);
         SubjectRow row = editor.append(subject, editor.subject(subject), size, records, start, record.end());
         subject = row.subject; // the next message is likely to have it too, and the same object is found fastest
+        if (!asking.isLeft()) {
+            stream.sweepLater(row.last, row.last);
+        }
 
         if (!isNeeded) {
             editor.removeNewest();

@@ -1,9 +1,8 @@
 package io.stanchion.raftsm.model.stream;
 
-import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.PatternSet;
 import io.stanchion.proto.QualifiedName;
-import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -16,6 +15,7 @@ import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.ReplicaEvent;
+import io.stanchion.raftsm.model.ReplicaEvent.CopiesDue;
 import io.stanchion.raftsm.model.ReplicaEvent.StreamChanged;
 import io.stanchion.raftsm.model.index.Index;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
@@ -24,6 +24,7 @@ import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -37,8 +38,8 @@ public final class Streams {
     /** The greatest first sequence. Leaves room for more messages than a stream can ever get. */
     private static final long FIRST_SEQUENCE_MAX = 1L << 62;
 
-    /** A check for overlapping subjects that needs more comparisons would hold up apply for too long. */
-    private static final long COMPARISONS_MAX = 10_000_000;
+    /** Spreads the bits of a time, whose lowest digits may always be the same. */
+    private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;
 
     private final ChangeLog changeLog;
     private final RunIndex runs;
@@ -46,6 +47,7 @@ public final class Streams {
     private final TreeMap<Long, Stream> byId = new TreeMap<>();
     private final TreeMap<Name, Stream> byName = new TreeMap<>();
     private final StorageQuota quota = new StorageQuota();
+    private final CopyGraph copies = new CopyGraph(this);
     private final StoreTotals totals = new StoreTotals();
     private List<ReplicaEvent> events = List.of();
     private Work work = Work.ofEntry();
@@ -141,6 +143,7 @@ public final class Streams {
                 ? new Stream(this, channel, row)
                 : new ChannelStream(this, channel, row);
         channel.attach(stream);
+        copies.add(stream);
         byId.put(channel.id(), stream);
         byName.put(new Name(row.getAccount(), row.getConfig().getName()), stream);
         return stream;
@@ -156,6 +159,9 @@ public final class Streams {
         ApiError error = stream == null ? checkFirstSequence(wanted) : checkUpdate(stream.config(), wanted);
         if (error == null) {
             error = checkOverlap(account, stream, wanted);
+        }
+        if (error == null) {
+            error = copies.check(account, wanted);
         }
         if (error == null && !(stream instanceof ChannelStream)) {
             error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
@@ -174,6 +180,8 @@ public final class Streams {
             return JetStreamError.STORAGE_NOT_UPDATABLE.toProto();
         } else if ((present.getRetention() == Retention.WORKQUEUE) != (wanted.getRetention() == Retention.WORKQUEUE)) {
             return JetStreamError.RETENTION_NOT_UPDATABLE.toProto();
+        } else if (wanted.hasMirror() && !wanted.getMirror().equals(present.getMirror())) {
+            return JetStreamError.MIRROR_NOT_UPDATABLE.toProto();
         } else if (present.getSealed() && !wanted.getSealed()) {
             return JetStreamError.CANNOT_UNSEAL.toProto();
         } else if (present.getDenyDelete() && !wanted.getDenyDelete()) {
@@ -185,20 +193,13 @@ public final class Streams {
     }
 
     private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, StreamConfig wanted) {
-        List<ByteString> subjects = List.copyOf(wanted.getSubjectsList().asByteStringList());
-        long comparisons = 0;
+        PatternSet subjects = PatternSet.of(wanted.getSubjectsList());
         for (Stream other : of(account)) {
-            List<String> taken = other == stream ? List.of() : other.config().getSubjectsList();
-            comparisons += (long) taken.size() * subjects.size();
-            if (comparisons > COMPARISONS_MAX) {
+            if (other != stream && subjects.overlapsAny(other.config().getSubjectsList())) {
+                return JetStreamError.SUBJECTS_OVERLAP.toProto();
+            } else if (subjects.isExhausted()) {
                 return JetStreamError.INVALID_CONFIG.with(
-                        "too many subjects in the streams of this account, use wildcards");
-            }
-            for (String text : taken) {
-                ByteString pattern = ByteString.copyFromUtf8(text);
-                if (subjects.stream().anyMatch(subject -> SubjectFilter.overlap(subject, pattern))) {
-                    return JetStreamError.SUBJECTS_OVERLAP.toProto();
-                }
+                        "too many subjects to compare in the streams of this account, use fewer");
             }
         }
         return null;
@@ -243,8 +244,11 @@ public final class Streams {
 
     /** Gives a stream a configuration that has passed {@link #check}. */
     public void update(Stream stream, StreamConfig config, EffectCollector out) {
+        boolean hadOrigins = !stream.origins().all().isEmpty();
+        copies.remove(stream);
         stream.configure(config, out);
-        if (!stream.enforce(out)) {
+        copies.add(stream);
+        if (!stream.enforce(out) || hadOrigins) {
             out.add(new TrimUnfinished());
         }
         announce(stream, config);
@@ -252,6 +256,7 @@ public final class Streams {
 
     /** Removes the stream part of a channel that is being deleted, or is not exposed any more. */
     public void remove(Stream stream) {
+        copies.remove(stream);
         stream.delete();
         byId.remove(stream.channel().id());
         byName.remove(new Name(stream.account(), stream.config().getName()));
@@ -260,18 +265,32 @@ public final class Streams {
 
     /** Removes the messages beyond the limits of all streams, or asks for another tick. Returns whether nothing is left. */
     public boolean enforceLimits(EffectCollector out) {
+        if (!enforceInTurns(out)) {
+            out.add(new TrimUnfinished());
+            return false;
+        }
         long expiryNanos = Long.MAX_VALUE;
         for (Stream stream : byId.values()) {
-            if (!stream.enforce(out)) {
-                out.add(new TrimUnfinished());
-                return false;
-            }
             expiryNanos = Math.min(expiryNanos, stream.expiryNanos());
         }
         if (expiryNanos != Long.MAX_VALUE) {
             out.add(new MessageExpiresAt(expiryNanos));
         }
         return true;
+    }
+
+    /** Begins with another stream each time, and has work of its own. So neither a stream nor a command that always has work holds up the others. */
+    private boolean enforceInTurns(EffectCollector out) {
+        List<Stream> beyond = new ArrayList<>();
+        for (Stream stream : byId.values()) {
+            stream.expireIds(out);
+            if (stream.isBeyondLimits(out)) {
+                beyond.add(stream);
+            }
+        }
+        Collections.rotate(beyond, (int) ((out.timeNanos() * HASH_FACTOR) >>> Integer.SIZE));
+        work = Work.ofEntry();
+        return beyond.stream().allMatch(stream -> stream.enforce(out));
     }
 
     /** Tells a new leader which ticks the streams need. */
@@ -286,11 +305,28 @@ public final class Streams {
     }
 
     private void announce(Stream stream, @Nullable StreamConfig config) {
+        addEvent(new StreamChanged(
+                stream.account(), stream.config().getName(), stream.channel().id(), config));
+        if (config != null) {
+            announceCopies(copies.targetsOf(stream));
+            announceCopies(
+                    stream.origins().all().isEmpty()
+                            ? List.of()
+                            : List.of(stream.channel().id()));
+        }
+    }
+
+    void announceCopies(List<Long> targets) {
+        if (!targets.isEmpty()) {
+            addEvent(new CopiesDue(targets));
+        }
+    }
+
+    void addEvent(ReplicaEvent event) {
         if (events.isEmpty()) {
             events = new ArrayList<>(2);
         }
-        events.add(new StreamChanged(
-                stream.account(), stream.config().getName(), stream.channel().id(), config));
+        events.add(event);
     }
 
     /** Removes and returns the events since the last call, in order. */
@@ -302,6 +338,10 @@ public final class Streams {
 
     Index index() {
         return changeLog.index();
+    }
+
+    CopyGraph copies() {
+        return copies;
     }
 
     StorageQuota quota() {

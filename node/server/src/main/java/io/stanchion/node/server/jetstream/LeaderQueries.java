@@ -37,10 +37,12 @@ final class LeaderQueries implements LeaderWork {
     private final Leadership leadership;
     private final StreamCatalog catalog;
     private final RaftGroupInfo group;
+    private final ConfiguredJetStream configured;
     private final BiConsumer<String, Throwable> onFault;
     private volatile long leadingSinceNanos;
 
-    LeaderQueries(JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group) {
+    LeaderQueries(JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group, ConfiguredJetStream configured) {
+        this.configured = configured;
         this.machine = parts.machine();
         this.leadership = parts.leadership();
         this.catalog = catalog;
@@ -59,10 +61,12 @@ final class LeaderQueries implements LeaderWork {
 
     @Override
     public boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater) {
-        StreamConfig stream = catalog.find(account, query.getStream());
+        StreamConfig stream = query.getMessage().getDirect()
+                ? catalog.findForDirectGet(account, query.getStream())
+                : catalog.find(account, query.getStream());
         if (query.hasAccountInfo() || query.hasStreams()) {
             readLater.run();
-        } else if (stream == null || (query.getMessage().getDirect() && !stream.getAllowDirect())) {
+        } else if (stream == null) {
             onReply.accept(failure(JetStreamError.STREAM_NOT_FOUND.toProto()));
         } else if (query.hasConsumerInfo() || query.hasConsumers()) {
             return leadership.queryConsumers(account, query, reply -> onReply.accept(withCluster(reply.toBuilder())));
@@ -145,7 +149,8 @@ final class LeaderQueries implements LeaderWork {
 
     private QueryReply message(String account, String name, MessageQuery query) {
         StreamReader reader = machine.streams();
-        StreamEntry stream = reader.find(account, name);
+        StreamConfig direct = query.getDirect() ? catalog.findForDirectGet(account, name) : null;
+        StreamEntry stream = reader.find(account, direct == null ? name : direct.getName());
         if (stream == null) {
             return failure(JetStreamError.STREAM_NOT_FOUND.toProto());
         }
@@ -167,6 +172,10 @@ final class LeaderQueries implements LeaderWork {
     }
 
     private QueryReply stepDown(String preferred) {
+        if (group.nodeCount() > 1 && !configured.allowsStepDown()) {
+            return failure(
+                    JetStreamError.NOT_SUPPORTED.with("without the setting jetstream.allow_step_down, a step-down"));
+        }
         boolean isTooSoon = group.nodeCount() > 1 && System.nanoTime() - leadingSinceNanos < STEP_DOWN_PAUSE_NANOS;
         ApiError error = isTooSoon ? JetStreamError.UNAVAILABLE.toProto() : group.stepDown(preferred);
         return error == null ? QueryReply.getDefaultInstance() : failure(error);
