@@ -152,7 +152,11 @@ final class ClientSubscription implements Subscriber {
 
     @Override
     public boolean deliver(Message message) {
-        if (closed || table.isUnwantedEcho(message) || isUnwantedStatus(message) || !isVisible(message) || !tryClaim()) {
+        if (closed
+                || table.isUnwantedEcho(message)
+                || isUnwantedStatus(message)
+                || !isVisible(message)
+                || !tryClaim()) {
             return false;
         }
         writer.loopContext().deliver(this, JetStreamDelivery.forClient(message));

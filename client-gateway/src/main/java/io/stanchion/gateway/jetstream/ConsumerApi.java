@@ -127,7 +127,9 @@ final class ConsumerApi {
 
     /** @param queueGroup if it is not empty, only its members count */
     private static boolean hasListener(Router router, Subject subject, String queueGroup) {
-        return queueGroup.isEmpty() ? router.hasInterest(subject) : router.hasGroupMember(subject, Subject.of(queueGroup));
+        return queueGroup.isEmpty()
+                ? router.hasInterest(subject)
+                : router.hasGroupMember(subject, Subject.of(queueGroup));
     }
 
     static void info(ApiCall call) throws ApiException {

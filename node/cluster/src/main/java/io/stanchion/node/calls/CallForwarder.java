@@ -258,7 +258,9 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
 
     /** Whether all acks are committed, and all queries answered. A pull may wait for ever. */
     public synchronized boolean hasOnlyPulls() {
-        return Stream.of(refused, unsent, sent.values()).flatMap(Collection::stream).allMatch(PendingCall::isPull);
+        return Stream.of(refused, unsent, sent.values())
+                .flatMap(Collection::stream)
+                .allMatch(PendingCall::isPull);
     }
 
     /** Fails all unanswered and later calls. */

@@ -220,10 +220,11 @@ public final class Leadership implements AutoCloseable {
     /** Tells the clients of waiting pulls that this node stops, if it still leads. Blocks until that is sent, for one second at most. */
     public void endPulls() throws InterruptedException {
         CountDownLatch sent = new CountDownLatch(1);
-        boolean isLeading = jetStreamPorts != null && withDeliveries(deliveries -> {
-            deliveries.endPulls();
-            sent.countDown();
-        });
+        boolean isLeading = jetStreamPorts != null
+                && withDeliveries(deliveries -> {
+                    deliveries.endPulls();
+                    sent.countDown();
+                });
         if (isLeading && !sent.await(REPORT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
             log.debug("the waiting pulls were not ended in time");
         }

@@ -108,7 +108,10 @@ final class JetStreamMemoryCostTest {
                     .mapToObj(offset -> ByteString.copyFromUtf8(offset == 0 ? "s.a" : "s.b"))
                     .map(subject -> Records.of(StreamRecords.of(subject, ByteString.EMPTY, ByteString.EMPTY)))
                     .toList();
-            apply("S", StreamCommand.newBuilder().setPublish(PublishProto.newBuilder().setRecords(ByteString.copyFrom(records))));
+            apply(
+                    "S",
+                    StreamCommand.newBuilder()
+                            .setPublish(PublishProto.newBuilder().setRecords(ByteString.copyFrom(records))));
         }
         compare(
                 () -> {
