@@ -136,6 +136,12 @@ public final class JetStreamDeliveries implements JetStreamSink {
         return timers.earliest();
     }
 
+    /** Ends all waiting pulls, and sends their statuses at once. */
+    public void onShutdown() {
+        consumers.onShutdown();
+        flush();
+    }
+
     public void close() {
         scans.close();
         loader.close();
@@ -311,6 +317,11 @@ public final class JetStreamDeliveries implements JetStreamSink {
                 visitor.onRecord(sequence, timestampNanos, record.reply(), record);
             }
         });
+    }
+
+    @Override
+    public void requireDeleted(long channelId, long first, long last) {
+        ports.streams().requireDeleted(channelId, first, last);
     }
 
     @Override
