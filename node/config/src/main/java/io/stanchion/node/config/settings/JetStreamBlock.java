@@ -7,6 +7,7 @@ import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.StringListType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
@@ -144,7 +145,10 @@ public final class JetStreamBlock {
         for (String pattern : values.get(EXPOSE)) {
             String problem = problemOfExposed(pattern, accounts, values);
             if (!problem.isEmpty()) {
-                errors.add(values.locationOf(EXPOSE), "jetstream.expose", '"' + pattern + "\" " + problem);
+                errors.add(
+                        values.locationOf(EXPOSE),
+                        "jetstream.expose",
+                        '"' + Secret.withoutLogin(pattern) + "\" " + problem);
             }
         }
         if (accounts.contains(values.get(AccountSettings.SYSTEM))) {
