@@ -48,4 +48,15 @@ public record Login(String user, boolean isRestricted) {
     public boolean mayActFor(Login owner) {
         return !isRestricted || isSameUser(owner);
     }
+
+    /** Logins are compared for each message of JetStream. Without C2, the method that a record generates is several times slower. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Login login && isRestricted == login.isRestricted && user.equals(login.user);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * user.hashCode() + Boolean.hashCode(isRestricted);
+    }
 }

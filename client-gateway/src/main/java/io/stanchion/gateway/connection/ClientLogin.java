@@ -47,6 +47,7 @@ final class ClientLogin {
 
     private final Connection connection;
     private final ConnectionName name;
+    private final long network;
     private final GatewayState gateway;
     private final ClientPort port;
     private final EventLoopContext loopContext;
@@ -98,6 +99,7 @@ final class ClientLogin {
             ClientAuthorizer authorizer) {
         this.connection = connection;
         this.name = name;
+        this.network = ClientNetwork.of(name.ip());
         this.authorizer = authorizer;
         this.gateway = gateway;
         this.port = port;
@@ -144,8 +146,7 @@ final class ClientLogin {
     /** See {@link Sender#source}. */
     long source() {
         User present = user;
-        return ClientNetwork.of(name.ip())
-                ^ (present == null ? 0 : present.name().hashCode());
+        return network ^ (present == null ? 0 : present.name().hashCode());
     }
 
     /** The user name of a failed login; empty if the client sent none. */

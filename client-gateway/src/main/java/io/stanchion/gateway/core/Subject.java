@@ -114,7 +114,16 @@ public final class Subject {
 
     /** Whether this pattern matches a subject in which wildcards are ordinary tokens. This is how nats-server applies permissions. */
     public boolean matches(Subject subject) {
-        return covers(subject, true);
+        return !beginsOtherwiseThan(subject) && covers(subject, true);
+    }
+
+    /** Decides most mismatches without a search for tokens. */
+    private boolean beginsOtherwiseThan(Subject subject) {
+        return bytes.length > 0
+                && subject.bytes.length > 0
+                && bytes[0] != subject.bytes[0]
+                && bytes[0] != '*'
+                && bytes[0] != '>';
     }
 
     private boolean covers(Subject other, boolean isLiteral) {

@@ -42,6 +42,10 @@ final class PendingReplies {
 
     private static final Logger log = LoggerFactory.getLogger(PendingReplies.class);
     private static final long POLL_MILLIS = 20;
+
+    /** Each PubAck of JetStream has an inbox of its own, so a publisher that leaves may leave thousands. Those are polled less often. */
+    private static final int INBOXES_PER_MILLI = 50;
+
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
     private final MessageBus bus;
@@ -148,7 +152,7 @@ final class PendingReplies {
     private void schedulePoll() {
         if (!pollScheduled) {
             pollScheduled = true;
-            timers.schedule(POLL_MILLIS, this::poll);
+            timers.schedule(Math.max(POLL_MILLIS, inboxes.size() / INBOXES_PER_MILLI), this::poll);
         }
     }
 

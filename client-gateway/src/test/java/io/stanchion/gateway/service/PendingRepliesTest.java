@@ -25,8 +25,10 @@ class PendingRepliesTest {
     private final List<Runnable> timers = new ArrayList<>();
     private final List<String> heard = new ArrayList<>();
     private long nanos;
+    private long lastDelayMillis;
     private final Timers byHand = (delayMillis, task) -> {
         timers.add(task);
+        lastDelayMillis = delayMillis;
         return () -> timers.remove(task);
     };
     private final Replies replies = new Replies(router, byHand, () -> nanos);
@@ -99,6 +101,20 @@ class PendingRepliesTest {
         assertThat(heard).hasSizeBetween(8_192, 12_000);
         assertThat(heard.stream().mapToLong(String::length).sum()).isLessThan(PendingReplies.BYTES_MAX);
         assertThat(replies.areSent()).isTrue();
+    }
+
+    @Test
+    void shouldLookForThousandsOfInboxesLessOftenThanForOne() {
+        replies.send(INBOX, Login.ANONYMOUS, bytes("x"));
+        look();
+        assertThat(lastDelayMillis).isEqualTo(20);
+
+        for (int i = 0; i < 10_000; i++) {
+            replies.send(Subject.of("_INBOX.gone." + i), Login.ANONYMOUS, bytes("x"));
+        }
+        look();
+
+        assertThat(lastDelayMillis).isBetween(100L, 500L);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class MatchCache {
     /** Longer subjects are not cached, so that clients cannot fill the heap with them. */
     private static final int LENGTH_MAX = 256;
+
+    /** Each ack of JetStream has a subject of its own. In the cache, they would only replace the subjects that are used again. */
+    private static final byte[] ACK_PREFIX = Subject.of("$JS.ACK.").array();
 
     private final @Nullable SubjectMatch[] slots;
 
@@ -39,9 +43,18 @@ public final class MatchCache {
             last.refresh();
             return last;
         }
+        if (isAck(source, start, length)) {
+            return new SubjectMatch(router, Subject.copyOf(source, start, length), 0);
+        }
         SubjectMatch found = findByFingerprint(router, source, start, length);
         latest = found;
         return found;
+    }
+
+    private static boolean isAck(byte[] source, int start, int length) {
+        return length > ACK_PREFIX.length
+                && source[start] == ACK_PREFIX[0]
+                && Arrays.equals(ACK_PREFIX, 0, ACK_PREFIX.length, source, start, start + ACK_PREFIX.length);
     }
 
     private SubjectMatch findByFingerprint(Router router, byte[] source, int start, int length) {

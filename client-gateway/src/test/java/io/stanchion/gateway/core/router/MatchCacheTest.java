@@ -53,6 +53,18 @@ class MatchCacheTest {
     }
 
     @Test
+    void shouldKeepItsSubjectsWhileAcksOfJetStreamPass() {
+        router.subscribe(Subject.of("$JS.ACK.>"), null, Scope.NODE, message -> true);
+        SubjectMatch match = find("a");
+
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(find("$JS.ACK.S.C.1." + i).interests().isEmpty()).isFalse();
+        }
+
+        assertThat(find("a")).isSameAs(match);
+    }
+
+    @Test
     void shouldNotCacheLongSubjects() {
         SubjectMatch match = find("x".repeat(257));
         find("a");
