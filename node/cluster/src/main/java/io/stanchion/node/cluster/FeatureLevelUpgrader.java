@@ -6,6 +6,8 @@ import io.stanchion.raftsm.command.RaiseFeatureLevel;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -25,8 +27,12 @@ public final class FeatureLevelUpgrader {
     private final Function<String, PeerVersion> programs;
     private final IntSupplier present;
     private final BooleanSupplier isLeading;
+    private final BooleanSupplier isNewCluster;
     private final Proposals proposals;
     private volatile boolean isProposing;
+
+    /** The members that ran an earlier version when they were last connected. */
+    private final Set<String> outdated = ConcurrentHashMap.newKeySet();
 
     /** Appends a command to the log. */
     @FunctionalInterface
@@ -40,26 +46,33 @@ public final class FeatureLevelUpgrader {
      * @param programs returns the version of a connected member
      * @param present the level of the cluster
      * @param isLeading whether this node leads, and every member answers
+     * @param isNewCluster whether a member that is not connected may be left out, unless it was seen with an earlier version
      */
     public FeatureLevelUpgrader(
             Supplier<? extends Collection<String>> members,
             Function<String, PeerVersion> programs,
             IntSupplier present,
             BooleanSupplier isLeading,
+            BooleanSupplier isNewCluster,
             Proposals proposals) {
         this.members = members;
         this.programs = programs;
         this.present = present;
         this.isLeading = isLeading;
+        this.isNewCluster = isNewCluster;
         this.proposals = proposals;
     }
 
     /** To be called several times a second, because the links of a new cluster wait for the level. */
     public void poll() {
-        if (present.getAsInt() >= FeatureLevel.known() || isProposing || !isLeading.getAsBoolean()) {
+        if (present.getAsInt() >= FeatureLevel.known()) {
             return;
         }
-        int common = members.get().stream()
+        members.get().forEach(this::observe); // on followers too, because they may lead later
+        if (isProposing || !isLeading.getAsBoolean()) {
+            return;
+        }
+        int common = requiredMembers().stream()
                 .mapToInt(member -> programs.apply(member).featureLevel())
                 .min()
                 .orElse(0);
@@ -73,6 +86,24 @@ public final class FeatureLevelUpgrader {
         }
     }
 
+    private void observe(String member) {
+        PeerVersion program = programs.apply(member);
+        if (program.featureLevel() >= FeatureLevel.known()) {
+            outdated.remove(member);
+        } else if (!program.equals(PeerVersion.UNKNOWN)) {
+            outdated.add(member);
+        }
+    }
+
+    private List<String> requiredMembers() {
+        boolean isNew = isNewCluster.getAsBoolean();
+        return members.get().stream()
+                .filter(member -> !isNew
+                        || outdated.contains(member)
+                        || !programs.apply(member).equals(PeerVersion.UNKNOWN))
+                .toList();
+    }
+
     /** Why this command must not enter the log yet, in a sentence; empty if it may. */
     public String rejectionReason(CommandProto command) {
         return rejectionReason(FeatureLevel.neededBy(command));
@@ -84,7 +115,7 @@ public final class FeatureLevelUpgrader {
             return "";
         }
         String demand = "all nodes must run version " + FeatureLevel.versionOf(needed) + " or a later one for this";
-        Collection<String> all = members.get();
+        List<String> all = requiredMembers();
         if (all.isEmpty()) {
             return demand + ", and this node has not heard yet which nodes there are; try again in a moment";
         }

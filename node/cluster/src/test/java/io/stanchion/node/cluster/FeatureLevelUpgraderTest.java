@@ -24,6 +24,7 @@ class FeatureLevelUpgraderTest {
     private final Deque<CommandProto> proposed = new ArrayDeque<>();
     private Runnable onAnswer = () -> {};
     private boolean isLeading = true;
+    private boolean isNewCluster;
     private int present;
     private List<String> members = List.of("a", "b", "c");
     private final FeatureLevelUpgrader level = new FeatureLevelUpgrader(
@@ -31,6 +32,7 @@ class FeatureLevelUpgraderTest {
             node -> programs.getOrDefault(node, PeerVersion.UNKNOWN),
             () -> present,
             () -> isLeading,
+            () -> isNewCluster,
             (command, answered) -> {
                 proposed.add(command);
                 onAnswer = answered;
@@ -59,6 +61,24 @@ class FeatureLevelUpgraderTest {
         present = 1;
         level.poll();
         assertThat(proposed).hasSize(1);
+    }
+
+    @Test
+    void shouldLeaveOutAnAbsentMemberOfANewClusterUnlessItWasSeenWithAnEarlierVersion() {
+        isNewCluster = true;
+        isLeading = false;
+        programs.putAll(Map.of("a", PeerVersion.own(), "b", NEW));
+        present = 1;
+        level.poll();
+
+        programs.remove("b");
+        isLeading = true;
+        level.poll();
+        assertThat(proposed).as("b could not come back").isEmpty();
+
+        programs.put("b", PeerVersion.own());
+        level.poll();
+        assertThat(proposed).as("c was never seen").hasSize(1);
     }
 
     @Test

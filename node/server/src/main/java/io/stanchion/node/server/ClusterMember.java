@@ -111,10 +111,11 @@ final class ClusterMember {
                 TimeUnit.MILLISECONDS.toNanos(config.cluster().compareMillis()),
                 System::nanoTime);
         this.level = new FeatureLevelUpgrader(
-                this::membersForLevel,
+                this::members,
                 links::peerVersion,
                 replica.machine()::featureLevel,
                 this::mayRaiseLevel,
+                this::isNewWithJetStream,
                 (command, onAnswer) ->
                         replica.log().append(ReplicatedLog.NO_CHANNEL, command, reply -> onAnswer.run()));
         this.latencyMonitor = closeStack.add(
@@ -270,14 +271,7 @@ final class ClusterMember {
         return replica.group().allMembersRespond() || (replica.raft().isLeaderReady() && isNewWithJetStream());
     }
 
-    private List<String> membersForLevel() {
-        boolean isNew = isNewWithJetStream();
-        return members().stream()
-                .filter(id -> !isNew || id.equals(config.cluster().nodeId()) || links.isConnected(id))
-                .toList();
-    }
-
-    /** A cluster that was founded while this node ran serves JetStream with any majority. Its absent members have no data to lose. */
+    /** A cluster that was founded while this node ran serves JetStream with any majority. Members that it has never seen have no data to lose. */
     private boolean isNewWithJetStream() {
         return config.jetStream().isOn() && replica.machine().view().foundedNanos() >= startNanos;
     }
