@@ -97,13 +97,7 @@ public final class Subscriptions {
                     endAllOf(event.process());
                 }
             }
-            case PUBLISH,
-                    DISCONNECT,
-                    CONNECTION_EVENT,
-                    SESSION_LOST,
-                    FAULT,
-                    SAMPLE,
-                    HEAP -> {} // irrelevant to subscriptions
+            default -> {} // irrelevant to subscriptions
         }
     }
 
