@@ -141,7 +141,9 @@ public final class SubjectFilter {
     }
 
     public boolean isAll() {
-        return equals(ALL);
+        return patterns.size() == 1
+                && isRest(patterns.get(0).text(), 0)
+                && !patterns.get(0).isLiteral();
     }
 
     /** Whether no pattern has a wildcard. */

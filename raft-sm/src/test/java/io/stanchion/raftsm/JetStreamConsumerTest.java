@@ -13,6 +13,7 @@ import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
 import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.ConsumerLimits;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.proto.jetstream.PullRequest;
@@ -258,6 +259,110 @@ final class JetStreamConsumerTest {
         pull("i", batch(1));
 
         assertThat(after(0)).containsExactly("i 1 x1 #1 +4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRedeliverAMessageOfTheFormerFilter(boolean isFailingOver) {
+        createStream(StreamConfig.Retention.WORKQUEUE);
+        publish("s.a", "s.a");
+        put(explicit().setFilterSubject("s.a"));
+        pull("i", batch(1));
+        after(0);
+        put(explicit().setFilterSubject("s.b"));
+        after(0);
+        if (isFailingOver) {
+            failOver();
+        }
+
+        pull("i", batch(9));
+
+        assertThat(after(isFailingOver ? 0 : 1_000)).singleElement().asString().startsWith("i 1 x2 ");
+        ack(1);
+        commit();
+        assertThat(log.content().first()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotInferThatOlderMessagesOfASubjectWereDelivered() {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish("s.a", "s.b", "s.b", "s.c", "s.c");
+        put(explicit().setDeliverPolicy(DeliverPolicy.DELIVER_LAST_PER_SUBJECT).setFilterSubject("s.*"));
+        pull("i", batch(3));
+        assertThat(after(0)).hasSize(3);
+
+        failOver();
+        ack(5);
+        pull("i", batch(9));
+
+        assertThat(after(0)).map(line -> line.substring(0, 6)).containsExactly("i 1 x2", "i 3 x2");
+    }
+
+    @Test
+    void shouldRemoveAcknowledgedMessagesOfAChangedFilterFromAWorkQueueInSeveralEntries() {
+        createStream(StreamConfig.Retention.WORKQUEUE);
+        publish(IntStream.range(0, 4_000).mapToObj(i -> "s." + i).toArray(String[]::new));
+        put(explicit().setFilterSubject("s.other").setMaxAckPending(-1));
+        put(explicit().setFilterSubject("s.*").setMaxAckPending(-1));
+        pull("i", batch(4_000));
+        after(0);
+
+        leader.request("C", ConsumerRequest.newBuilder().addAcked(1).addAcked(3_999), reply -> {});
+        commit();
+
+        assertThat(log.content().messages()).isZero();
+    }
+
+    @Test
+    void shouldGiveAnUnlimitedConsumerTheLimitOfPendingMessages() {
+        leader.apply(StreamLog.command(StreamCommand.newBuilder()
+                .setCreate(StreamLog.streamConfig()
+                        .setConsumerLimits(ConsumerLimits.newBuilder().setMaxAckPending(1)))));
+        publish("s.a", "s.a");
+        put(explicit().setMaxAckPending(-1));
+
+        pull("i", batch(2));
+
+        assertThat(after(0)).containsExactly("i 1 x1 #1 +1");
+        assertThat(leader.info("C").getConfig().getMaxAckPending()).isOne();
+    }
+
+    @Test
+    void shouldScanInsteadOfMatchingWhenTheLeaderHasNoTime() {
+        create(explicit().setFilterSubject("*.b"));
+        pull("i", batch(3));
+        after(0);
+        for (int i = 0; i < 8; i++) {
+            leader.apply(StreamLog.put(
+                    "newer" + i, explicit().setDurableName("newer" + i).setFilterSubject("*.c")));
+        }
+        after(0);
+        int scans = leader.scans;
+        leader.hasTimeToMatch = false;
+
+        leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(2)));
+        publish("s.b", "s.b");
+
+        assertThat(after(0)).containsExactly("i 6 x1 #3 +1");
+        assertThat(counters(leader.info("C"))).endsWith("unacknowledged 2 pending 1");
+        assertThat(leader.scans).isEqualTo(scans + 1);
+    }
+
+    @Test
+    void shouldNotPassAllUnreadyPullsForEachMessageOfATurn() {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish(Collections.nCopies(500, "s.a").toArray(String[]::new));
+        put(ConsumerConfig.newBuilder().setDurableName("C"));
+        after(0);
+        leader.absent.add("absent");
+        IntStream.range(0, 500).forEach(i -> pull("absent", batch(1)));
+        pull("i", batch(500));
+        leader.reaches = 0;
+
+        leader.takeTurn();
+
+        assertThat(leader.reaches).isBetween(500, 3_000);
+        assertThat(after(0)).hasSize(500);
     }
 
     @Test

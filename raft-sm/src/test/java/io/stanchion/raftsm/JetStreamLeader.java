@@ -40,6 +40,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,9 @@ final class JetStreamLeader implements JetStreamSink {
     /** Whether the next read finds nothing in memory. */
     boolean isCold;
 
+    boolean hasTimeToMatch = true;
     int scans;
+    int reaches;
 
     private final StreamLog log;
     private final Consumer<Sent> clients;
@@ -242,7 +245,8 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     @Override
-    public Destination.Reach reach(Destination destination) {
+    public Destination.Reach reach(long member, Destination destination) {
+        reaches++;
         return absent.contains(destination.subject().toStringUtf8())
                 ? Destination.Reach.ABSENT
                 : Destination.Reach.READY;
@@ -279,13 +283,22 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     @Override
-    public void scan(long member, ScanRequest request, Runnable onStarted, Consumer<ScanResult> onResult) {
+    public void scan(long member, long channelId, Supplier<ScanRequest> onStarted, Consumer<ScanResult> onResult) {
         scans++;
         otherThreads.add(() -> {
-            onStarted.run();
-            ScanResult result = ConsumerScan.run(request, log.content());
-            otherThreads.add(() -> onResult.accept(result));
+            if (consumers.ownerOf(member) != null) {
+                ScanRequest request = onStarted.get();
+                otherThreads.add(() -> {
+                    ScanResult result = ConsumerScan.run(request, log.content());
+                    otherThreads.add(() -> onResult.accept(result));
+                });
+            }
         });
+    }
+
+    @Override
+    public boolean trySpendOnMatching(long nanos) {
+        return hasTimeToMatch;
     }
 
     @Override

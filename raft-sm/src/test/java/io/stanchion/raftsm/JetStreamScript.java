@@ -283,7 +283,7 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     @Override
-    public Destination.Reach reach(Destination destination) {
+    public Destination.Reach reach(long member, Destination destination) {
         return Destination.Reach.READY;
     }
 
@@ -315,14 +315,18 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     @Override
-    public void scan(long member, ScanRequest request, Runnable onStarted, Consumer<ScanResult> onResult) {
+    public void scan(long member, long channelId, Supplier<ScanRequest> onStarted, Consumer<ScanResult> onResult) {
         tasks.add(() -> {
-            Stream stream = state.get().streams().byId(request.channelId());
-            if (stream != null) {
-                onStarted.run();
-                onResult.accept(ConsumerScan.run(request, stream.content()));
+            Stream stream = state.get().streams().byId(channelId);
+            if (stream != null && consumers.ownerOf(member) != null) {
+                onResult.accept(ConsumerScan.run(onStarted.get(), stream.content()));
             }
         });
+    }
+
+    @Override
+    public boolean trySpendOnMatching(long nanos) {
+        return true;
     }
 
     @Override

@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The run of one seed with JetStream consumers: the leader lags behind the log, scans see other versions than the leader, reports are lost,
- * and leaders die. Every delivery is checked.
+ * filters change, and leaders die. Every delivery is checked.
  */
 final class JetStreamSimulation {
     private static final int STEPS = 250;
     private static final long ACK_WAIT_NANOS = 1_000_000_000L;
     private static final List<String> SUBJECTS = List.of("s.a", "s.a", "s.b", "s.c.x", "s.c.y", "s.rare");
     private static final List<List<String>> FILTERS =
-            List.of(List.of(), List.of("s.a"), List.of("s.b", "s.rare"), List.of("s.c.*"));
+            List.of(List.of(), List.of("s.a"), List.of("s.b", "s.rare"), List.of("s.c.*"), wildcards());
 
     private final SplittableRandom random;
     private final StreamLog log;
@@ -47,6 +47,8 @@ final class JetStreamSimulation {
 
     /** Deleted by a command, not by retention. */
     private final Set<Long> deleted = new HashSet<>();
+
+    private final Set<Long> receivedByAny = new HashSet<>();
 
     /** Acks whose commit is not confirmed. Their gateway sends them to the next leader. */
     private final List<Acks> uncommitted = new ArrayList<>();
@@ -68,11 +70,23 @@ final class JetStreamSimulation {
 
     private static final class Client {
         final String name;
-        final ConsumerConfig config;
-        final SubjectFilter filter;
+        ConsumerConfig config;
+        SubjectFilter filter;
 
-        /** All matching messages from here on must arrive. */
+        /** The start policy selects all messages from here on. */
         final long start;
+
+        /** All messages from here on that match the present filter must arrive. */
+        long owedFrom;
+
+        /** Deliveries that no report has yet, with their terms. */
+        final Map<Long, Long> unreported = new TreeMap<>();
+
+        /** Deliveries that are in the log. They are repeated until their ack, whatever the filter is. */
+        final Set<Long> reported = new HashSet<>();
+
+        /** Whether the filter has changed during an unreported delivery. The next leader knows nothing of that one. */
+        boolean hasUnknownDeliveries;
 
         final Set<Long> received = new HashSet<>();
         final Set<Long> confirmed = new HashSet<>();
@@ -85,6 +99,7 @@ final class JetStreamSimulation {
             this.name = name;
             this.config = config;
             this.start = start;
+            owedFrom = start;
             filter = SubjectFilter.of(config.getFilterSubjectsList());
         }
 
@@ -109,6 +124,13 @@ final class JetStreamSimulation {
         leader.apply(StreamLog.command(StreamCommand.newBuilder().setCreate(config)));
     }
 
+    /** So many that the leader needs time to match them. */
+    private static List<String> wildcards() {
+        return IntStream.range(0, 10)
+                .mapToObj(i -> i == 0 ? "*.b" : "s.c." + (char) ('p' + i) + (i < 8 ? ".*" : ""))
+                .toList();
+    }
+
     private <T> T pick(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
@@ -124,6 +146,7 @@ final class JetStreamSimulation {
                 case 7, 8, 9 -> withClient(this::answer);
                 case 10, 11, 12, 13 -> report();
                 case 14 -> failOverSometimes();
+                case 15 -> withClient(this::changeFilterSometimes);
                 default -> work();
             }
         }
@@ -132,6 +155,7 @@ final class JetStreamSimulation {
 
     private void work() {
         leader.isCold = random.nextInt(8) == 0;
+        leader.hasTimeToMatch = random.nextBoolean();
         for (int i = random.nextInt(1, 6); i > 0; i--) {
             switch (random.nextInt(4)) {
                 case 0 -> leader.takeEntry();
@@ -207,6 +231,21 @@ final class JetStreamSimulation {
         }
     }
 
+    private void changeFilterSometimes(Client client) {
+        ConsumerConfig.Builder config =
+                client.config.toBuilder().clearFilterSubjects().addAllFilterSubjects(pick(FILTERS));
+        if (random.nextInt(3) == 0
+                && !leader.apply(StreamLog.put(client.name, config))
+                        .getConsumer()
+                        .hasError()) {
+            leader.takeEffects();
+            client.config = config.build();
+            client.filter = SubjectFilter.of(config.getFilterSubjectsList());
+            client.owedFrom = log.content().last() + 1;
+            client.hasUnknownDeliveries |= !client.unreported.isEmpty();
+        }
+    }
+
     private void withClient(Consumer<Client> action) {
         if (!clients.isEmpty()) {
             action.accept(pick(List.copyOf(clients.values())));
@@ -253,7 +292,8 @@ final class JetStreamSimulation {
                 ConsumerRequest.newBuilder().addAcked(acks.sequence).addAcked(0),
                 reply -> {
                     uncommitted.remove(acks);
-                    if (!reply.getNoResponders()) {
+                    boolean isUnknown = acks.client.hasUnknownDeliveries && reply.getDeliveredUntil() < acks.sequence;
+                    if (!reply.getNoResponders() && !isUnknown) {
                         assertThat(reply.getDeliveredUntil())
                                 .as("the ack of a delivered message counts")
                                 .isGreaterThanOrEqualTo(acks.sequence);
@@ -266,10 +306,29 @@ final class JetStreamSimulation {
 
     private void report() {
         Consumer<Boolean> inFlight = report;
-        report = inFlight == null ? leader.beginReport() : null;
+        report = inFlight == null ? beginReport() : null;
         if (inFlight != null) {
             inFlight.accept(random.nextInt(8) > 0);
         }
+    }
+
+    private Consumer<Boolean> beginReport() {
+        List<Runnable> covered = new ArrayList<>();
+        for (Client client : clients.values()) {
+            client.unreported.forEach((sequence, term) -> {
+                if (term == log.term) {
+                    covered.add(() -> {
+                        client.unreported.remove(sequence);
+                        client.reported.add(sequence);
+                    });
+                }
+            });
+        }
+        return leader.beginReport().andThen(isApplied -> {
+            if (isApplied) {
+                covered.forEach(Runnable::run);
+            }
+        });
     }
 
     private void failOverSometimes() {
@@ -278,6 +337,7 @@ final class JetStreamSimulation {
             log.term++;
             leader = new JetStreamLeader(log, this::receive);
             List.copyOf(uncommitted).forEach(this::send);
+            withClient(client -> client.unacknowledged.clear()); // it has died with the leader
         }
     }
 
@@ -289,7 +349,11 @@ final class JetStreamSimulation {
         long sequence = sent.sequence();
         StreamLog.Stored message = log.published.get(sequence);
         assertThat(sent.subject()).isEqualTo(message.subject());
-        assertThat(client.matches(message)).as("%s matches the filter", sent).isTrue();
+        if (!client.received.contains(sequence)) {
+            checkIsSelected(client, sent, message);
+        }
+        receivedByAny.add(sequence);
+        client.unreported.put(sequence, log.term);
         assertThat(client.confirmed.contains(sequence))
                 .as("%s was acknowledged and answered", sent)
                 .isFalse();
@@ -299,7 +363,7 @@ final class JetStreamSimulation {
                 .as("%s follows without a gap", sent)
                 .isTrue();
         boolean isRepeated = !client.received.add(sequence);
-        if (isRepeated) {
+        if (isRepeated && !client.hasUnknownDeliveries) {
             assertThat(client.hasAcks() ? sent.deliveries() > 1 : !isNext || sequence > client.lastNew)
                     .as("%s shows that it is repeated", sent)
                     .isTrue();
@@ -321,6 +385,21 @@ final class JetStreamSimulation {
         }
     }
 
+    private void checkIsSelected(Client client, Sent sent, StreamLog.Stored message) {
+        // An inferred message may be selected by the filter of that moment.
+        assertThat(client.matches(message) || (client.hasUnknownDeliveries && sent.deliveries() > 1))
+                .as("%s matches the filter", sent)
+                .isTrue();
+        if (sent.sequence() < client.start) {
+            assertThat(log.published
+                            .subMap(sent.sequence(), false, client.start, false)
+                            .entrySet())
+                    .as("the messages after %s", sent)
+                    .noneMatch(later -> later.getValue().subject().equals(message.subject())
+                            && log.content().contains(later.getKey()));
+        }
+    }
+
     private void checkAgainstStream(Client client, Sent sent) {
         StreamContent content = log.content();
         assertThat(content.contains(sent.sequence())).as("%s is stored", sent).isTrue();
@@ -334,6 +413,7 @@ final class JetStreamSimulation {
 
     /** A leader that stays, and clients that acknowledge: in the end everybody has everything, and retention has removed it. */
     private void finish() {
+        leader.hasTimeToMatch = true;
         if (report != null) {
             report.accept(true);
         }
@@ -363,13 +443,23 @@ final class JetStreamSimulation {
         boolean isOwed = retention == Retention.LIMITS ? isStored : !deleted.contains(sequence);
         boolean isWanted = false;
         for (Client client : clients.values()) {
-            if (client.matches(message) && sequence >= client.start) {
+            if (isStored && client.hasAcks() && client.reported.contains(sequence)) {
+                assertThat(client.confirmed).as("the acks of %s", client.name).contains(sequence);
+            }
+            if (client.matches(message) && sequence >= client.owedFrom) {
                 isWanted = true;
-                boolean isDone = client.received.contains(sequence) || client.confirmed.contains(sequence);
+                boolean isDone = client.received.contains(sequence)
+                        || client.confirmed.contains(sequence)
+                        || (retention == Retention.WORKQUEUE && receivedByAny.contains(sequence));
                 assertThat(isDone || !isOwed)
                         .as("%s has received %d", client.name, sequence)
                         .isTrue();
             }
+        }
+        if (retention == Retention.WORKQUEUE && isOwed && !isStored) {
+            assertThat(receivedByAny)
+                    .as("the messages that were taken from the queue")
+                    .contains(sequence);
         }
         if (retention == Retention.INTEREST || (retention == Retention.WORKQUEUE && isWanted)) {
             assertThat(isStored).as("%d is still stored", sequence).isFalse();

@@ -29,6 +29,9 @@ final class PullRequests {
             List.of("group", "id", "min_pending", "min_ack_pending", "priority");
     private static final String BAD_REQUEST = "400 Bad Request - ";
 
+    /** Clients know the beginning of this text as a temporary condition. */
+    private static final String OVERLOADED = "409 Exceeded MaxWaiting - too many open requests of this user";
+
     private final JetStreamContext context;
     private final Responses responses;
 
@@ -71,7 +74,8 @@ final class PullRequests {
             return;
         }
         pull.setInbox(UnsafeByteOperations.unsafeWrap(inbox.subject().array()))
-                .setRequester(inbox.recipient().toRequester());
+                .setRequester(inbox.recipient().toRequester())
+                .setConnection(System.identityHashCode(sender.publishOrder()));
         LeaderRequest call = context.newRequest(inbox.recipient().login())
                 .setConsumer(ConsumerRequest.newBuilder()
                         .setStream(stream)
@@ -111,7 +115,9 @@ final class PullRequests {
      * heartbeats for a minute. Only the former leader knew the rest of the request, so the headers have all of it.
      */
     private void onEnded(ReplyAddress inbox, Subject subject, PullRequest pull, LeaderReply reply) {
-        if (reply.getFailure() != LeaderReply.Failure.NONE) {
+        if (reply.getFailure() == LeaderReply.Failure.OVERLOADED) {
+            responses.sendStatus(inbox, OVERLOADED);
+        } else if (reply.getFailure() != LeaderReply.Failure.NONE) {
             responses.sendStatus(
                     inbox,
                     "409 Leadership Change\r\nNats-Pending-Messages: " + pull.getBatch() + "\r\nNats-Pending-Bytes: "

@@ -122,6 +122,15 @@ class ConsumerRequestsTest {
     }
 
     @Test
+    void shouldSayThatAUserHasTooManyPulls() {
+        js.send(JetStreamFixture.user("ann", "$JS.API.>", "_INBOX.>"), PULL, INBOX, "", "1");
+
+        js.replied(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.OVERLOADED));
+
+        assertThat(js.answers).singleElement().asString().startsWith("NATS/1.0 409 Exceeded MaxWaiting - too many");
+    }
+
+    @Test
     void shouldEndAPullWhoseLeaderHasChanged() {
         Sender ann = JetStreamFixture.user("ann", "$JS.API.>", "_INBOX.>");
         js.send(ann, PULL, INBOX, "", "{'batch':2,'group':'','min_pending':0}");

@@ -226,6 +226,14 @@ public final class Dispatchers {
         }
     }
 
+    /** Like {@link #onMessages}, but the caller serves the consumers that it concerns. */
+    public void moveBounds(long channelId, long firstStored, long lastStored) {
+        ChannelRange channel = channels.get(channelId);
+        if (channel != null) {
+            channel.advance(firstStored, lastStored);
+        }
+    }
+
     public void onChannelDeleted(long channelId) {
         ChannelRange deleted = channels.get(channelId);
         if (deleted != null) {

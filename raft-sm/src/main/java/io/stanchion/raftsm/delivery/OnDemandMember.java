@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.command.ConsumerProgress;
+import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.pending.PendingIndex;
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
@@ -82,6 +83,10 @@ public final class OnDemandMember {
 
     public long channelId() {
         return consumer.channel().id;
+    }
+
+    public Owner owner() {
+        return consumer.state.owner();
     }
 
     public long firstStored() {

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.testkit.Soak;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,12 +18,14 @@ import org.junit.jupiter.api.Test;
 class JetStreamDeliveryIT {
     private static final int MESSAGES = 9_000;
 
+    private TestCluster cluster;
     private JetStreamServer server;
     private JetStreamClient js;
 
     @BeforeEach
     void start() throws IOException {
-        server = new JetStreamServer.Nodes(TestCluster.startWith(JetStreamServer.ENABLED + "max_payload: 4MB\n", 3));
+        cluster = TestCluster.startWith(JetStreamServer.ENABLED + "max_payload: 8MB\n", 3);
+        server = new JetStreamServer.Nodes(cluster);
         js = new JetStreamClient(server);
         js.createStream();
     }
@@ -50,6 +56,25 @@ class JetStreamDeliveryIT {
                     .isTrue();
         }
         inbox.next().hasStatus("404 No Messages");
+    }
+
+    @Test
+    void shouldServeOtherPullsWhileAClientDoesNotReadItsLargeMessage() throws IOException {
+        js.publish("s.a", "L".repeat(8_000_000)).succeeds();
+        js.createConsumer();
+        int leaderPort = cluster.awaitLeader().clientPort();
+        try (Socket stalled = new Socket()) {
+            stalled.setReceiveBufferSize(4_096);
+            stalled.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), leaderPort));
+            String pull = "CONNECT {}\r\nSUB stalled 1\r\nPUB " + JetStreamClient.NEXT + " stalled 1\r\n9\r\n";
+            stalled.getOutputStream().write(pull.getBytes(StandardCharsets.UTF_8));
+            JetStreamClient.eventually(() -> js.consumerInfo().has("'num_ack_pending':1"));
+
+            js.store("s.a");
+
+            js.pull(1).receives(2);
+            js.consumerInfo().has("'num_waiting':1"); // the server has not closed the stalled connection yet
+        }
     }
 
     @Test

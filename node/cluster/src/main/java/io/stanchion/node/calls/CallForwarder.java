@@ -33,6 +33,8 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
     static final LeaderReply UNAVAILABLE =
             LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build();
 
+    private static final LeaderReply OVERLOADED =
+            LeaderReply.newBuilder().setFailure(LeaderReply.Failure.OVERLOADED).build();
     private static final long POLL_MILLIS = 50;
     private static final int FRAME_BYTES_MAX = 256 << 10;
 
@@ -79,17 +81,19 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
     @Override
     public void call(LeaderRequest request, Consumer<LeaderReply> onReply) {
         PendingCall call = new PendingCall(request, onReply, context.nanos());
-        if (!tryAdd(call)) {
-            call.complete(UNAVAILABLE);
+        LeaderReply refusal = tryAdd(call);
+        if (refusal != null) {
+            call.complete(refusal);
         } else if (!EventLoopIteration.runOnceAtEnd(flush)) {
             flush();
         }
     }
 
-    private synchronized boolean tryAdd(PendingCall call) {
+    /** Returns the refusal, or null if the call was added. Pulls may wait for ever, so they leave room for the acks of their user. */
+    private synchronized @Nullable LeaderReply tryAdd(PendingCall call) {
         long owned = bytesByOwner.getOrDefault(call.owner(), 0L);
-        if (isClosed || owned + call.bytes() > bytesMax - bytes) {
-            return false;
+        if (isClosed || owned + call.bytes() > (bytesMax - bytes) / (call.isPull() ? 2 : 1)) {
+            return isClosed ? UNAVAILABLE : OVERLOADED;
         }
         bytesByOwner.put(call.owner(), owned + call.bytes());
         bytes += call.bytes();
@@ -98,7 +102,7 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
             isPolling = true;
             context.timers().schedule(POLL_MILLIS, this::poll);
         }
-        return true;
+        return null;
     }
 
     /** Returns the task that reports the reply, to be run without the lock. */

@@ -255,11 +255,13 @@ class CallsTest {
         for (int i = 0; i < 100; i++) {
             b.call(PULL);
         }
-        assertThat(answeredBy()).hasSizeGreaterThan(80).containsOnly("UNAVAILABLE");
+        assertThat(answeredBy()).hasSizeGreaterThan(80).containsOnly("OVERLOADED");
         replies.clear();
 
         b.call(QUERY.toBuilder().setUser("other").build());
         assertThat(answeredBy()).containsExactly("a");
+        b.call(ACKS);
+        assertThat(a.received).endsWith(ACKS.getConsumer());
     }
 
     @Test

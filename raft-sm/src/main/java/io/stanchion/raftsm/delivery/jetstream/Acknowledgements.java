@@ -165,8 +165,9 @@ final class Acknowledgements {
                 sampleCredit -= PERCENT;
                 samplesLeft--;
                 long waitNanos = redeliveries.waitNanos(range.redeliveries());
-                long ackNanos =
-                        range.term() == 0 ? waitNanos : Math.max(1, nowNanos - range.deadlineNanos() + waitNanos);
+                long ackNanos = Redeliveries.isOutstanding(range)
+                        ? Math.max(1, nowNanos - range.deadlineNanos() + waitNanos)
+                        : waitNanos;
                 advisories.onSampled(sequence, sequences.firstOf(sequence), range.redeliveries() + 1L, ackNanos);
             }
         }

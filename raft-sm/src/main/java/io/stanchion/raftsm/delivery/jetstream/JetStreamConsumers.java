@@ -9,6 +9,7 @@ import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.OnDemandMember;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
@@ -25,6 +26,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The JetStream members of all consumers, for one term. It finds them by name for the requests of clients, and passes on what the log has
@@ -47,6 +49,10 @@ public final class JetStreamConsumers {
     private final Map<StreamName, NavigableMap<String, JetStreamDemand>> byStream = new HashMap<>();
 
     private final Map<Long, NavigableMap<String, JetStreamDemand>> byChannel = new HashMap<>();
+
+    /** With the keys of {@link #byChannel}. */
+    private final Map<Long, StreamFollowers> followers = new HashMap<>();
+
     private long deliveredUntilNanos;
 
     private record StreamName(String account, String name) {}
@@ -74,7 +80,9 @@ public final class JetStreamConsumers {
             return;
         }
         OnDemandMember member = new OnDemandMember(dispatchers, consumer, state.id(), state.pending());
-        JetStreamDemand demand = new JetStreamDemand(member, state, isCreated, term, logNanos, sink);
+        StreamFollowers ofChannel =
+                followers.computeIfAbsent(consumer.channelId(), id -> new StreamFollowers(sink, state.streamVersion()));
+        JetStreamDemand demand = new JetStreamDemand(member, state, isCreated, ofChannel, term, logNanos, sink);
         NavigableMap<String, JetStreamDemand> ofStream =
                 byChannel.computeIfAbsent(consumer.channelId(), id -> new TreeMap<>());
         ofStream.put(state.record().getName(), demand);
@@ -88,21 +96,29 @@ public final class JetStreamConsumers {
         if (gone == null) {
             return;
         }
-        NavigableMap<String, JetStreamDemand> ofStream = requireNonNull(byChannel.get(gone.channelId()));
+        long channelId = gone.member().channelId();
+        NavigableMap<String, JetStreamDemand> ofStream = requireNonNull(byChannel.get(channelId));
         ofStream.remove(gone.state().record().getName());
         if (ofStream.isEmpty()) {
-            byChannel.remove(gone.channelId());
+            byChannel.remove(channelId);
+            followers.remove(channelId);
             byStream.remove(new StreamName(gone.state().account(), gone.state().stream()));
         }
         gone.close();
     }
 
+    /** Subscribers of NATS Streaming learn of the change through an effect of their own. */
     public void onStreamChanged(StreamChange change) {
-        byChannel
-                .getOrDefault(change.channelId(), Collections.emptyNavigableMap())
-                .values()
-                .forEach(demand -> demand.onStreamChanged(change));
-        dispatchers.onMessages(change.channelId(), change.first(), change.last());
+        StreamFollowers ofChannel = followers.get(change.channelId());
+        List<MatchCursor> concerned = ofChannel == null ? List.of() : ofChannel.onChange(change);
+        dispatchers.moveBounds(change.channelId(), change.first(), change.last());
+        concerned.forEach(cursor -> cursor.member().onServed());
+    }
+
+    /** Null if the member is gone. */
+    public @Nullable Owner ownerOf(long member) {
+        JetStreamDemand demand = byId.get(member);
+        return demand == null ? null : demand.member().owner();
     }
 
     // Calls that the sink was asked for

@@ -17,9 +17,9 @@ import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
-import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -27,11 +27,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's state of one JetStream consumer. It takes the requests of its clients, and decides when it needs a turn. Owned by the leader's thread. */
-final class JetStreamDemand implements OnDemandMember.Demand {
+final class JetStreamDemand implements OnDemandMember.Demand, MatchCursor.Listener {
     /** The next leader flags as many messages as are reserved. A consumer that is faster gets a larger reservation from its rate. */
     private static final long RESERVED_FOR_DEMAND_MAX = 4_096;
 
     private static final long DELETE_RETRY_NANOS = 1_000_000_000L;
+
+    /** The gateways give up on a query after some seconds, and may send further ones. So the oldest is dropped. */
+    private static final int AWAITING_MAX = 1_024;
 
     private final OnDemandMember member;
     private final JetStreamSink sink;
@@ -42,13 +45,14 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     private final ConsumerSequences sequences;
     private final Redeliveries redeliveries;
     private final Acknowledgements acks;
+    private final DeletedMessages deleted;
     private final Receivers receivers;
     private final Pacer pacer;
     private final MessageSender sender;
     private JetStreamMemberState state;
 
     /** Queries that wait for the count of the cursor. */
-    private final List<Runnable> awaitingCount = new ArrayList<>(0);
+    private final Deque<Runnable> awaitingCount = new ArrayDeque<>(0);
 
     /** The information before the first delivery; null until it is known, and under a later leader. */
     private @Nullable ConsumerInfo asCreated;
@@ -64,10 +68,14 @@ final class JetStreamDemand implements OnDemandMember.Demand {
 
     private long deleteRetryNanos;
 
+    /** The position from which this leader has used the present filter. */
+    private long filteredSince;
+
     JetStreamDemand(
             OnDemandMember member,
             JetStreamMemberState state,
             boolean isCreated,
+            StreamFollowers followers,
             long term,
             LongSupplier logNanos,
             JetStreamSink sink) {
@@ -78,10 +86,15 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         this.sink = sink;
         isNew = isCreated;
         advisories = new Advisories(sink, state);
-        cursor = new MatchCursor(member, state, sink, this::onScanned);
+        cursor = new MatchCursor(member, state, followers, sink, this);
+        if (!member.pending().isEmpty()) {
+            followers.add(cursor);
+        }
+        filteredSince = member.position();
         sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
         redeliveries = new Redeliveries(member, state, advisories, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, sequences, advisories);
+        deleted = new DeletedMessages(member, redeliveries.exhausted(), sequences, advisories);
         Supplier<Status> heartbeat = () -> Status.heartbeat(sequences.last(), member.position());
         receivers = state.config().getDeliverSubject().isEmpty()
                 ? new WaitingPulls(member.id(), sink, heartbeat)
@@ -103,8 +116,8 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         return state;
     }
 
-    long channelId() {
-        return member.channelId();
+    OnDemandMember member() {
+        return member;
     }
 
     // The log
@@ -116,7 +129,7 @@ final class JetStreamDemand implements OnDemandMember.Demand {
             advisories.publish(Advisory.Kind.CONSUMER_CREATED);
             cursor.requireCount();
         }
-        dropBelow(member.firstStored());
+        deleted.dropBelow(member.firstStored());
         redeliveries.repeatDeliveriesSince(deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS);
         onTimer();
     }
@@ -124,14 +137,17 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     void configure(JetStreamMemberState changed) {
         ConsumerConfig former = state.config();
         ConsumerConfig config = changed.config();
+        boolean isFilterChanged =
+                changed.record().getFilterChanges() != state.record().getFilterChanges();
         state = changed.withoutPending();
         redeliveries.configure(config);
         acks.configure(config);
         pacer.configure(config);
         sender.configure(config);
-        List<String> filters = JetStreamMemberState.filtersOf(config);
-        if (!filters.equals(JetStreamMemberState.filtersOf(former))) {
-            cursor.setFilter(SubjectFilter.of(filters));
+        if (isFilterChanged) {
+            cursor.setFilter(SubjectFilter.of(JetStreamMemberState.filtersOf(config)));
+            filteredSince = member.position();
+            member.markUrgent(); // the next leader cannot repeat unreported deliveries of the former filter
         }
         if (receivers instanceof PushBinding push) {
             push.configure(changed);
@@ -143,51 +159,15 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         onTimer();
     }
 
-    /** Called before the dispatcher learns of the change. */
-    void onStreamChanged(StreamChange change) {
-        cursor.onChange(change);
-        if (!member.pending().isEmpty()) {
-            change.removed().forEach(removed -> drop(removed, change.cause()));
-        }
-        dropBelow(change.first());
+    @Override
+    public void onStreamChanged(StreamChange change) {
+        deleted.onStreamChanged(change);
     }
 
-    private void drop(MessageSet removed, StreamChange.Cause cause) {
-        if (!member.pending().hasAny(removed.first(), removed.last())) {
-            return;
-        }
-        SequenceRanges deleted = removed.ranges(SubjectFilter.ALL, removed.first(), removed.last());
-        if (cause == StreamChange.Cause.LIMITS || cause == StreamChange.Cause.DELETE) {
-            List<Range> pending = new ArrayList<>();
-            for (int i = 0; i < deleted.ranges(); i++) {
-                pending.addAll(member.pending().within(deleted.first(i), deleted.last(i)));
-            }
-            advisories.onDeleted(
-                    pending,
-                    cause == StreamChange.Cause.LIMITS
-                            ? "Message deleted by stream limits"
-                            : "Unacknowledged message was deleted",
-                    sequences);
-        }
-        drop(deleted);
-    }
-
-    /** Without memory for the gaps, a deleted message stays pending until it is due. */
-    private void drop(SequenceRanges deleted) {
-        if (member.pending().settle(deleted, member.rangeLimits()::maySplit) > 0) {
-            member.markChanged();
-        }
-    }
-
-    private void dropBelow(long firstStored) {
-        if (member.pending().dropBelow(firstStored)) {
-            member.markChanged();
-        }
-        redeliveries.exhausted().dropBelow(firstStored);
-    }
-
-    private void onScanned(SequenceRanges gone) {
-        drop(gone);
+    @Override
+    public void onScanned(ScanResult.Verification verification) {
+        deleted.drop(verification.gone());
+        redeliveries.resolveInferred(verification);
         if (isNew && cursor.isCounted()) {
             isNew = false;
             if (cursor.beforeSelection() > member.position()) {
@@ -224,6 +204,7 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         long now = logNanos.getAsLong();
         if (member.inferDelivered(Acknowledgements.lastOf(acked, others))) {
             cursor.verifyPending();
+            cursor.requireCount(); // at once, because the filter may change
         }
         long pendingBefore = member.pending().size();
         long until = acks.apply(acked, others, now);
@@ -247,8 +228,9 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     /** @param onEnded called once, when the request has ended in any way */
     void pull(PullRequest request, String restrictedUser, Runnable onEnded) {
         long now = logNanos.getAsLong();
+        Recipient recipient = Recipient.ofJetStream(request.getRequester());
         Destination inbox =
-                new Destination(state.account(), request.getInbox(), "", Recipient.ofJetStream(request.getRequester()));
+                new Destination(state.account(), request.getInbox(), "", recipient, request.getConnection());
         Status refusal = Status.PUSH_BASED;
         if (!member.mayBeUsedBy(restrictedUser)) {
             refusal = Status.OF_ANOTHER_USER;
@@ -262,8 +244,8 @@ final class JetStreamDemand implements OnDemandMember.Demand {
                 member.onServed();
                 return;
             } else if (refusal == null && request.getIdleHeartbeatNanos() <= 0) {
-                refusal = Status.TOO_MANY_WAITING; // a client with heartbeats notices the silence, and does not ask
-                // again at once
+                // A client with heartbeats notices the silence, and does not ask again at once.
+                refusal = Status.TOO_MANY_WAITING;
             }
         }
         if (refusal != null) {
@@ -290,6 +272,9 @@ final class JetStreamDemand implements OnDemandMember.Demand {
 
     /** Passes the information about the consumer to the caller, as soon as {@code num_pending} is known. */
     void query(boolean isAsCreated, Consumer<ConsumerInfo> onInfo) {
+        if (awaitingCount.size() == AWAITING_MAX) {
+            awaitingCount.remove();
+        }
         awaitingCount.add(() -> onInfo.accept(isAsCreated && asCreated != null ? asCreated : info()));
         onChanged();
     }
@@ -401,6 +386,10 @@ final class JetStreamDemand implements OnDemandMember.Demand {
     }
 
     private void prepareTurn() {
+        Range due = sender.nextDue();
+        if (due != null && redeliveries.isUnverified(due) && cursor.isCounted()) {
+            cursor.verifyPending();
+        }
         cursor.requireMatches();
         if (!cursor.isCounted()) {
             return;
@@ -408,7 +397,7 @@ final class JetStreamDemand implements OnDemandMember.Demand {
         if (cursor.count() == 0 && redeliveries.firstDue() == null) {
             receivers.onDrained();
         }
-        boolean hasMessages = sender.nextDue() != null || sender.hasNew();
+        boolean hasMessages = due != null || sender.hasNew();
         if (hasMessages && sequences.available() > 0) {
             sink.schedule(member.id());
         } else if (hasMessages) {
@@ -443,17 +432,7 @@ final class JetStreamDemand implements OnDemandMember.Demand {
 
     @Override
     public void takeOver(Range range) {
-        int earlier = Math.max(0, range.redeliveries() - 1); // the dispatcher has counted the next delivery already
-        member.pending()
-                .add(new Range(
-                        range.first(),
-                        range.last(),
-                        range.gaps(),
-                        Redeliveries.DUE,
-                        earlier,
-                        range.failures(),
-                        0,
-                        false));
+        redeliveries.takeOver(range);
         onChanged();
     }
 
@@ -474,6 +453,8 @@ final class JetStreamDemand implements OnDemandMember.Demand {
                 .setMaybeDelivered(sender.maybeDelivered())
                 .setDeliveredNanos(sender.deliveredNanos())
                 .setAcknowledgedNanos(acknowledgedNanos)
+                .setFilterChanges(state.record().getFilterChanges())
+                .setFilteredSince(state.record().getFilterChanges() == 0 ? 0 : filteredSince)
                 .addAllExhausted(
                         SequenceRanges.covering(redeliveries.exhausted().ranges())
                                 .toPairs())

@@ -5,18 +5,19 @@ import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's side of {@link JetStreamConsumers}, which calls it on its owner's thread. Calls do not wait for the disk or the network, unless they say so. */
 public interface JetStreamSink {
-    Destination.Reach reach(Destination destination);
+    Destination.Reach reach(long member, Destination destination);
 
-    /** Sends a message. All that one member sends arrives in the order of the calls. */
+    /** Sends a message. All that one member sends to one connection arrives in the order of the calls. */
     void send(long member, Destination destination, OutgoingMessage message);
 
     void send(long member, Destination destination, Status status);
 
-    /** Asks for a call of {@link JetStreamConsumers#serve}, when the leader may deliver and the member's earlier messages are sent. */
+    /** Asks for a call of {@link JetStreamConsumers#serve}, when the leader may deliver. */
     void schedule(long member);
 
     /** Asks for a call of {@link JetStreamConsumers#onTimer} at a time of the log's clock. An earlier time that is set stays in force. */
@@ -28,9 +29,12 @@ public interface JetStreamSink {
     /**
      * Runs a scan on another thread. The result arrives later on the owner's thread, unless the stream is gone.
      *
-     * @param onStarted runs on the owner's thread. The scan sees all changes of the stream that this thread has seen by then
+     * @param onStarted runs on the owner's thread, and says what to scan. The scan sees all changes of the stream that this thread has seen by then
      */
-    void scan(long member, ScanRequest request, Runnable onStarted, Consumer<ScanResult> onResult);
+    void scan(long member, long channelId, Supplier<ScanRequest> onStarted, Consumer<ScanResult> onResult);
+
+    /** Whether the thread has this much time for matching messages with filters. If so, the time is charged. */
+    boolean trySpendOnMatching(long nanos);
 
     /** How far {@code first..last} can be read without the disk; {@code first - 1} if not at all. */
     long lastInMemory(long channelId, long first, long last);

@@ -10,6 +10,7 @@ import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * messages come from the changes of the stream. Everything else comes from scans, which run on another thread. Owned by the leader's thread.
  *
  * <p>A scan sees another version of the stream than this thread. So its result waits until this thread has that version too, and later
- * changes are applied to it again. That keeps the count exact.
+ * changes are applied to it again. That keeps the count exact. A cursor that has {@link #onMissedChange missed a change} scans again.
  */
 final class MatchCursor {
     /** The ranges that each consumer has paid for. */
@@ -26,13 +27,20 @@ final class MatchCursor {
     /** A range of matches has no indexes and no row, so this many cost as much as one pending range. */
     private static final int RANGES_PER_CHARGE = 6;
 
+    /** A scan during which the stream changes more than this is repeated. Only a few scans run at a time. */
+    private static final int CHANGES_BYTES_MAX = 16 << 20;
+
+    /** A literal pattern takes one. */
+    private static final int WILDCARD_NANOS_PER_BYTE = 4;
+
     private final OnDemandMember member;
+    private final StreamFollowers followers;
     private final JetStreamSink sink;
     private final long selectionEnd;
     private final ScanRequest.Selection selection;
     private final Listener listener;
     private SubjectFilter filter;
-    private long version;
+    private int nanosPerByte;
 
     /** All matches after {@link #position} up to {@link #scannedUntil}. */
     private PendingMessages matches = new PendingMessages();
@@ -50,35 +58,40 @@ final class MatchCursor {
     private @Nullable Scan scan;
 
     interface Listener {
-        /** @param gone see {@link ScanResult} */
-        void onScanned(SequenceRanges gone);
+        void onScanned(ScanResult.Verification verification);
+
+        void onStreamChanged(StreamChange change);
     }
 
     /** A scan whose result is not installed yet. */
     private static final class Scan {
-        final long first;
-        final boolean isCounting;
-        final List<StreamChange> changes = new ArrayList<>();
-        boolean isRunning;
+        final List<MatchedChange> changes = new ArrayList<>();
+        long changesBytes;
         boolean isObsolete;
+
+        /** Null while the scan waits for a thread. */
+        @Nullable
+        ScanRequest request;
 
         @Nullable
         ScanResult result;
-
-        Scan(long first, boolean isCounting) {
-            this.first = first;
-            this.isCounting = isCounting;
-        }
     }
 
-    MatchCursor(OnDemandMember member, JetStreamMemberState state, JetStreamSink sink, Listener listener) {
+    MatchCursor(
+            OnDemandMember member,
+            JetStreamMemberState state,
+            StreamFollowers followers,
+            JetStreamSink sink,
+            Listener listener) {
         this.member = member;
+        this.followers = followers;
         this.sink = sink;
         this.listener = listener;
         filter = SubjectFilter.of(JetStreamMemberState.filtersOf(state.config()));
-        version = state.streamVersion();
+        nanosPerByte = nanosPerByte(filter);
+        boolean isAlwaysAll = filter.isAll() && state.record().getFilterChanges() == 0;
         selection = switch (state.config().getDeliverPolicy()) {
-            case DELIVER_LAST -> filter.isAll() ? ScanRequest.Selection.ALL : ScanRequest.Selection.LAST;
+            case DELIVER_LAST -> isAlwaysAll ? ScanRequest.Selection.ALL : ScanRequest.Selection.LAST;
             case DELIVER_LAST_PER_SUBJECT -> ScanRequest.Selection.LAST_PER_SUBJECT;
             default -> ScanRequest.Selection.ALL;
         };
@@ -88,8 +101,21 @@ final class MatchCursor {
         scannedUntil = position;
     }
 
-    SubjectFilter filter() {
-        return filter;
+    private static int nanosPerByte(SubjectFilter filter) {
+        return filter.isAll()
+                ? 1
+                : filter.patterns().stream()
+                        .mapToInt(pattern -> pattern.isLiteral() ? 1 : WILDCARD_NANOS_PER_BYTE)
+                        .sum();
+    }
+
+    /** An estimate of the time that a change takes, for each of its {@link MessageSet#matchingBytes}. */
+    int nanosPerByte() {
+        return nanosPerByte;
+    }
+
+    OnDemandMember member() {
+        return member;
     }
 
     /** Whether {@link #count} is known. */
@@ -113,28 +139,35 @@ final class MatchCursor {
 
     void setFilter(SubjectFilter changed) {
         filter = changed;
+        nanosPerByte = nanosPerByte(changed);
         forget();
     }
 
-    /** The pending messages have grown by {@link ScanRequest#isInferred inferred} ones. */
+    /** Some pending messages are {@link ScanRequest#isInferred inferred}. */
     void verifyPending() {
         needsVerification = true;
         forget();
     }
 
     private void forget() {
+        position = member.position();
+        forgetAfter(position);
+    }
+
+    /** @param last no match is between the position and this sequence, inclusive */
+    private void forgetAfter(long last) {
         isCounted = false;
         matches = new PendingMessages();
-        position = member.position();
-        scannedUntil = position;
-        if (scan != null) {
+        scannedUntil = last;
+        if (scan != null && scan.request != null) {
             scan.isObsolete = true;
+            scan.changes.clear();
         }
     }
 
     /** Catches up with the consumer's position. */
     void follow() {
-        if (scan != null && !isCounted && member.isShared()) {
+        if (isScanning() && !isCounted && member.isShared()) {
             return; // otherwise busy subscribers would make each scan obsolete
         }
         long moved = member.position();
@@ -163,31 +196,42 @@ final class MatchCursor {
         }
     }
 
+    /** Whether a scan has begun, and its result will be used. */
+    boolean isScanning() {
+        return scan != null && scan.request != null && !scan.isObsolete;
+    }
+
     private void startScan() {
         if (scan != null) {
             return;
         }
+        Scan started = new Scan();
+        scan = started;
+        sink.scan(member.id(), member.channelId(), () -> begin(started), result -> {
+            started.result = result;
+            installScan();
+        });
+    }
+
+    private ScanRequest begin(Scan started) {
+        followers.add(this);
         charge(0);
         long first = scannedUntil + 1;
         boolean isSelecting = first <= selectionEnd;
         // Each scan for a selection reads all subjects, so it may keep more.
         int extra = isSelecting ? member.rangeLimits().available() / 2 * RANGES_PER_CHARGE : 0;
         charge(extra);
-        Scan started = new Scan(first, !isCounted || isSelecting);
-        scan = started;
         ScanRequest request = new ScanRequest(
                 member.channelId(),
                 filter,
                 first,
-                isSelecting ? selection : ScanRequest.Selection.ALL,
+                selection,
                 selectionEnd,
-                started.isCounting,
+                !isCounted || isSelecting,
                 RANGES_PREPAID + extra,
                 needsVerification ? member.pending().ranges() : List.of());
-        sink.scan(member.id(), request, () -> started.isRunning = true, result -> {
-            started.result = result;
-            installScan();
-        });
+        started.request = request;
+        return request;
     }
 
     private void charge(int extraRanges) {
@@ -199,7 +243,7 @@ final class MatchCursor {
     private void installScan() {
         Scan finished = scan;
         ScanResult result = finished == null ? null : finished.result;
-        if (finished == null || result == null || result.version() > version) {
+        if (finished == null || result == null || (!finished.isObsolete && result.version() > followers.version())) {
             return;
         }
         scan = null;
@@ -207,13 +251,12 @@ final class MatchCursor {
             install(finished, result);
         }
         charge(matches.rangeCount() - RANGES_PREPAID);
-        listener.onScanned(finished.isObsolete ? SequenceRanges.EMPTY : result.gone());
+        listener.onScanned(finished.isObsolete ? ScanResult.Verification.NONE : result.verification());
     }
 
     private void install(Scan finished, ScanResult result) {
         long countBefore = count;
-        long positionBefore = position;
-        position = finished.first - 1;
+        ScanRequest request = Objects.requireNonNull(finished.request);
         matches = result.matches();
         scannedUntil = result.scannedUntil();
         lastStored = result.lastStored();
@@ -221,8 +264,7 @@ final class MatchCursor {
         finished.changes.stream()
                 .filter(change -> change.version() > result.version())
                 .forEach(this::apply);
-        count = finished.isCounting ? count : countBefore;
-        position = positionBefore;
+        count = request.isCounting() ? count : countBefore;
         scannedUntil = Math.max(scannedUntil, position);
         correctCount();
         isCounted = true;
@@ -232,6 +274,7 @@ final class MatchCursor {
     /** Ignores a running scan from now on. */
     void close() {
         scan = null;
+        followers.remove(this);
         charge(0);
     }
 
@@ -239,32 +282,49 @@ final class MatchCursor {
 
     /** Called before the dispatcher learns of the change. */
     void onChange(StreamChange change) {
-        version = change.version();
-        if (scan != null && scan.isRunning) {
-            scan.changes.add(change);
+        Scan running = isScanning() ? scan : null;
+        if (running != null) {
+            long before = Objects.requireNonNull(running.request).first() - 1;
+            keep(running, MatchedChange.of(change, filter, before));
         }
         if (isCounted) {
-            apply(change);
+            apply(MatchedChange.of(change, filter, position));
         }
+        installScan();
+        listener.onStreamChanged(change);
+    }
+
+    private void keep(Scan running, MatchedChange change) {
+        running.changes.add(change);
+        running.changesBytes += change.heapBytes();
+        if (running.changesBytes > CHANGES_BYTES_MAX) {
+            onMissedChange();
+        }
+    }
+
+    /** The stream may have stored matches, and deleted matches or pending messages, of which this cursor knows nothing. */
+    void onMissedChange() {
+        needsVerification = true;
+        forgetAfter(Math.min(scannedUntil, matches.first() - 1));
         installScan();
     }
 
-    private void apply(StreamChange change) {
+    private void apply(MatchedChange change) {
         if (change.isCleared()) {
             matches = new PendingMessages();
             count = 0;
             scannedUntil = Math.max(scannedUntil, change.last());
         }
-        for (MessageSet stored : change.stored()) {
-            add(stored);
+        boolean isComplete = scannedUntil >= lastStored && scan == null;
+        for (SequenceRanges stored : change.stored()) {
+            count += stored.size();
+            isComplete = isComplete && tryAdd(stored);
         }
-        if (scannedUntil >= lastStored) {
+        if (isComplete) {
             scannedUntil = Math.max(scannedUntil, change.last());
         }
         lastStored = change.last();
-        for (MessageSet removed : change.removed()) {
-            remove(removed);
-        }
+        change.removed().forEach(this::remove);
         // The position follows the first stored message.
         scannedUntil = Math.max(scannedUntil, change.first() - 1);
         correctCount();
@@ -285,35 +345,21 @@ final class MatchCursor {
         count = scannedUntil >= lastStored ? matches.size() : count;
     }
 
-    private void add(MessageSet stored) {
-        if (stored.last() <= position) {
-            return; // the consumer starts in the future
+    /** Returns false if there is no room for all of them. */
+    private boolean tryAdd(SequenceRanges stored) {
+        for (int i = 0; i < stored.ranges(); i++) {
+            if (matches.rangeCount() >= 2 * RANGES_PREPAID) {
+                return false;
+            }
+            matches.addAfterSettled(new Range(stored.first(i), stored.last(i), 0, 0, 0));
+            scannedUntil = stored.last(i);
         }
-        long first = Math.max(stored.first(), position + 1);
-        count += stored.count(filter, first, stored.last());
-        if (scan != null || scannedUntil < lastStored || matches.rangeCount() >= RANGES_PREPAID) {
-            lastStored = stored.last();
-            return;
-        }
-        SequenceRanges added = stored.ranges(filter, first, stored.last());
-        for (int i = 0; i < added.ranges(); i++) {
-            matches.addAfterSettled(new Range(added.first(i), added.last(i), 0, 0, 0));
-        }
-        scannedUntil = stored.last();
-        lastStored = stored.last();
+        return true;
     }
 
-    private void remove(MessageSet removed) {
-        if (removed.last() <= position) {
-            return;
-        }
-        if (matches.hasAny(removed.first(), removed.last())) {
-            count -= matches.settle(removed.ranges(filter, removed.first(), removed.last()), () -> true);
-        }
+    private void remove(SequenceRanges removed) {
+        count -= matches.settle(removed, () -> true);
         // Whether an unscanned message was selected is unknown. The next scan counts again.
-        long unscanned = Math.max(Math.max(scannedUntil, selectionEnd) + 1, removed.first());
-        if (unscanned <= removed.last()) {
-            count -= removed.count(filter, unscanned, removed.last());
-        }
+        count -= removed.from(Math.max(scannedUntil, selectionEnd) + 1).size();
     }
 }

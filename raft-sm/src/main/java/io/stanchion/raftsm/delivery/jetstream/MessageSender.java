@@ -134,7 +134,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         isStopped = !parts.receivers.begin(Math.min(available, parts.receivers.demand()), nowNanos);
         for (int i = 0; i < TURN_READS_MAX && !isStopped && allowance() > 0; i++) {
             due = nextDue();
-            if (due != null) {
+            if (due != null && parts.redeliveries.isUnverified(due)) {
+                break;
+            } else if (due != null) {
                 redeliver(due);
             } else if (hasNew()) {
                 deliverNew();
@@ -157,7 +159,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         following = parts.cursor.count();
         read(wanted.first(), wanted.last(), range.last());
         if (lastDone >= range.first()) {
-            member.pending().remove(range.first(), lastDone); // the others are deleted, or do not match
+            member.pending().remove(range.first(), lastDone); // the others are deleted
             redelivered.takeAll().forEach(member.pending()::add);
             member.markChanged();
         }
@@ -249,9 +251,6 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             return;
         }
         message.load(timestampNanos, record, large);
-        if (due != null && ScanRequest.isInferred(due) && !parts.cursor.filter().matches(message.subject())) {
-            return;
-        }
         if (config.getHeadersOnly()) {
             message.keepHeadersOnly();
         }

@@ -55,7 +55,8 @@ final class PushBinding implements Receivers {
                 state.account(),
                 state.config().getDeliverSubjectBytes(),
                 state.config().getDeliverGroup(),
-                Recipient.ofJetStream(state.record().getRequester()));
+                Recipient.ofJetStream(state.record().getRequester()),
+                0);
     }
 
     void configure(JetStreamMemberState state) {
@@ -70,7 +71,7 @@ final class PushBinding implements Receivers {
 
     private void poll(long nowNanos) {
         Destination.Reach before = reach;
-        reach = sink.reach(destination);
+        reach = sink.reach(member, destination);
         if (before == Destination.Reach.ABSENT && reach != before) {
             sentNanos = nowNanos;
             windowBytes = WINDOW_BYTES_MIN;

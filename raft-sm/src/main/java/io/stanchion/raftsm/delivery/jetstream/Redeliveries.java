@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A range with a term is outstanding: its last delivery has not ended. When it ends without an ack, it counts as a failure and the term
  * becomes 0. From its deadline on, the range waits for a client with the deadline {@link #DUE}, so the index has those ranges first, in
- * sequence order. A delivery that may have been lost with a leader does not count as a failure.
+ * sequence order. A delivery that may have been lost with a leader does not count as a failure. Its range is due and keeps its term, which
+ * tells it from an {@link ScanRequest#isInferred inferred} one.
  */
 final class Redeliveries {
     static final long DUE = 0;
@@ -60,14 +61,22 @@ final class Redeliveries {
     void configure(ConsumerConfig changed) {
         ConsumerConfig former = config;
         config = changed;
+        if (changed.getAckWaitNanos() == former.getAckWaitNanos()
+                && changed.getBackoffNanosList().equals(former.getBackoffNanosList())) {
+            return;
+        }
         for (Range range : pending.ranges()) {
             long longer = waitNanos(range.redeliveries()) - waitNanos(former, range.redeliveries());
-            if (range.term() != 0 && longer != 0) {
+            if (isOutstanding(range) && longer != 0) {
                 pending.remove(range.first(), range.last());
                 pending.add(range.withDeadline(range.deadlineNanos() + longer));
                 member.markChanged();
             }
         }
+    }
+
+    static boolean isOutstanding(Range range) {
+        return range.term() != 0 && range.deadlineNanos() != DUE;
     }
 
     PendingMessages exhausted() {
@@ -142,7 +151,10 @@ final class Redeliveries {
         pending.remove(range.first(), range.last());
         member.markChanged();
         if (!isLastAttempt(range)) {
-            pending.add((range.term() == 0 || range.hasIgnoredAck() ? range : range.failed()).unsent(dueNanos));
+            pending.add(
+                    range.term() == 0 || range.hasIgnoredAck()
+                            ? range.withDeadline(dueNanos)
+                            : range.failed().unsent(dueNanos));
             return;
         }
         for (long first = range.first(); first <= range.last(); ) {
@@ -185,7 +197,7 @@ final class Redeliveries {
             long deadline = roundUp(nowNanos + waitNanos(message.redeliveries()));
             pending.remove(sequence, sequence);
             pending.add(
-                    message.term() == 0
+                    message.term() == 0 && !ScanRequest.isInferred(message)
                             ? message.unsent(deadline)
                             : outstanding(message.span(), message.redeliveries(), message.failures(), nowNanos));
             member.markChanged();
@@ -196,10 +208,46 @@ final class Redeliveries {
     /** Makes the outstanding deliveries due that began at this time or later, because they may not have arrived. */
     void repeatDeliveriesSince(long sinceNanos) {
         for (Range range : pending.ranges()) {
-            if (range.term() != 0 && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos) {
+            if (isOutstanding(range) && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos) {
                 pending.remove(range.first(), range.last());
-                pending.add(range.unsent(DUE));
+                pending.add(range.withDeadline(DUE));
                 member.markChanged();
+            }
+        }
+    }
+
+    /** Takes over messages of another member. They are due at once. */
+    void takeOver(Range range) {
+        int earlier = Math.max(0, range.redeliveries() - 1); // the dispatcher has counted the next delivery already
+        pending.add(new Range(range.first(), range.last(), range.gaps(), DUE, earlier, range.failures(), 0, false));
+    }
+
+    /** Whether a scan must find out which of these messages were delivered. A durable of NATS Streaming skips none. */
+    boolean isUnverified(Range range) {
+        return ScanRequest.isInferred(range) && !member.isShared();
+    }
+
+    /** Of the inferred messages, the delivered ones become due and the others are dropped. Without memory, only the first are dealt with. */
+    void resolveInferred(ScanResult.Verification verification) {
+        SequenceRanges delivered = verification.delivered();
+        List<Range> inferred = pending.within(0, verification.until()).stream()
+                .filter(this::isUnverified)
+                .toList();
+        for (Range range : inferred) {
+            member.markChanged();
+            for (long next = range.first(); next <= range.last(); ) {
+                long first = delivered.nextPresent(next);
+                long last =
+                        first > range.last() ? range.last() : Math.min(range.last(), delivered.nextAbsent(first) - 1);
+                pending.remove(next, last);
+                if (range.span().ceiling(first) <= last) {
+                    Span part = range.span().part(first, last);
+                    pending.addAfterSettled(new Range(part.first(), part.last(), part.gaps(), DUE, 0, 0, term, false));
+                }
+                if (!member.rangeLimits().maySplit()) {
+                    return;
+                }
+                next = last + 1;
             }
         }
     }

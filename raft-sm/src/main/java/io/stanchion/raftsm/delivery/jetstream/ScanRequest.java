@@ -9,9 +9,10 @@ import java.util.List;
  *
  * @param first the first sequence to look at
  * @param selection which messages up to {@code selectionEnd} count; all later ones that match the filter do
+ * @param selectionEnd 0 if the selection is {@code ALL}
  * @param isCounting whether to count all messages from {@code first} on
  * @param rangesMax limits the memory of the result
- * @param unverified pending messages that may have been deleted without this leader's knowledge
+ * @param unverified pending messages that may have been deleted without this leader's knowledge, or are {@link #isInferred inferred}
  */
 public record ScanRequest(
         long channelId,
@@ -29,7 +30,7 @@ public record ScanRequest(
         LAST_PER_SUBJECT
     }
 
-    /** Whether a pending range only follows from an ack of a later message, so that it may contain messages that do not match. */
+    /** Whether a pending range only follows from an ack of a later message, so that it may contain messages that were skipped. */
     public static boolean isInferred(Range range) {
         return range.term() == 0 && range.redeliveries() == 0 && range.failures() == 0;
     }

@@ -29,6 +29,9 @@ final class WaitingPulls implements Receivers {
     /** Up to this many requests are checked for each query. */
     private static final int CHECKED_PULLS_MAX = 64;
 
+    /** A turn may pass each request that is not ready once, and this many more. */
+    private static final int SKIPS_PER_TURN = 1_024;
+
     private final long member;
     private final JetStreamSink sink;
     private final Supplier<Status> heartbeat;
@@ -40,7 +43,10 @@ final class WaitingPulls implements Receivers {
     /** No request could take a message in the last turn. The timer tries again. */
     private boolean isBlocked;
 
-    private int withoutWait;
+    /** How many requests {@link Pull#endsWhenDrained end when the consumer is drained}. */
+    private int endingWhenDrained;
+
+    private int skipsLeft;
     private long run;
 
     /** How many more messages the first request gets in this turn; 0 if it was not checked yet. */
@@ -72,6 +78,11 @@ final class WaitingPulls implements Receivers {
             return duration > 0 ? nowNanos + JetStreamMemberState.duration(duration) : Long.MAX_VALUE;
         }
 
+        /** A request with {@code no_wait} does, unless it has a timeout and has no message yet. */
+        boolean endsWhenDrained() {
+            return request.getNoWait() && (hasMessages || expiresNanos == Long.MAX_VALUE);
+        }
+
         Status withRest(Status status) {
             return status.with("Nats-Pending-Messages", messagesLeft).with("Nats-Pending-Bytes", bytesLeft);
         }
@@ -101,7 +112,7 @@ final class WaitingPulls implements Receivers {
         reach(pull);
         pulls.add(pull);
         demand += pull.messagesLeft;
-        withoutWait += request.getNoWait() ? 1 : 0;
+        endingWhenDrained += pull.endsWhenDrained() ? 1 : 0;
         isBlocked = false;
         nextTimer =
                 Math.min(Math.min(nextTimer, nowNanos + CHECK_NANOS), Math.min(pull.expiresNanos, pull.heartbeatNanos));
@@ -126,6 +137,7 @@ final class WaitingPulls implements Receivers {
     public boolean begin(long available, long nowNanos) {
         run = available < RUNS_FROM ? 1 : Math.max(1, available / Math.max(1, pulls.size()));
         leftOfRun = 0;
+        skipsLeft = pulls.size() + SKIPS_PER_TURN;
         return ready(nowNanos) != null;
     }
 
@@ -133,6 +145,8 @@ final class WaitingPulls implements Receivers {
     private @Nullable Pull ready(long nowNanos) {
         if (leftOfRun > 0) {
             return pulls.element();
+        } else if (skipsLeft <= 0) {
+            return null;
         }
         for (int left = pulls.size(); left > 0; left--) {
             Pull pull = pulls.element();
@@ -142,6 +156,7 @@ final class WaitingPulls implements Receivers {
                 return pull;
             }
             pulls.remove();
+            skipsLeft--;
             if (!endIfOver(pull, reach, nowNanos)) {
                 pulls.add(pull);
             }
@@ -154,7 +169,7 @@ final class WaitingPulls implements Receivers {
     }
 
     private Destination.Reach reach(Pull pull) {
-        Destination.Reach reach = sink.reach(pull.inbox);
+        Destination.Reach reach = sink.reach(member, pull.inbox);
         if (reach != Destination.Reach.ABSENT) {
             pull.awaitedUntilNanos = 0;
         }
@@ -187,6 +202,7 @@ final class WaitingPulls implements Receivers {
         boolean hasByteLimit = pull.bytesLeft > 0;
         pull.bytesLeft -= hasByteLimit ? message.size() : 0;
         pull.messagesLeft--;
+        endingWhenDrained += pull.request.getNoWait() && !pull.endsWhenDrained() ? 1 : 0;
         pull.hasMessages = true;
         pull.heartbeatNanos = Pull.after(nowNanos, pull.request.getIdleHeartbeatNanos());
         demand--;
@@ -203,17 +219,16 @@ final class WaitingPulls implements Receivers {
             sink.send(member, pull.inbox, status);
         }
         demand -= pull.messagesLeft;
-        withoutWait -= pull.request.getNoWait() ? 1 : 0;
+        endingWhenDrained -= pull.endsWhenDrained() ? 1 : 0;
         leftOfRun = 0;
         pull.onEnded.run();
     }
 
-    /** A request with {@code no_wait} ends, unless it has a timeout and has no message yet. */
     @Override
     public void onDrained() {
-        for (Iterator<Pull> all = pulls.iterator(); withoutWait > 0 && all.hasNext(); ) {
+        for (Iterator<Pull> all = pulls.iterator(); endingWhenDrained > 0 && all.hasNext(); ) {
             Pull pull = all.next();
-            if (pull.request.getNoWait() && (pull.hasMessages || pull.expiresNanos == Long.MAX_VALUE)) {
+            if (pull.endsWhenDrained()) {
                 all.remove();
                 end(pull, Status.NO_MESSAGES);
             }

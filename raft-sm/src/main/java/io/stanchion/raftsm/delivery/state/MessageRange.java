@@ -17,4 +17,9 @@ public record MessageRange(ByteString subject, long first, long last) implements
                 ? SequenceRanges.EMPTY
                 : SequenceRanges.of(Math.max(from, first), Math.min(to, last));
     }
+
+    @Override
+    public long matchingBytes() {
+        return SUBJECT_BYTES + subject.size();
+    }
 }

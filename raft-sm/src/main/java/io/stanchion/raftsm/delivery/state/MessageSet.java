@@ -5,6 +5,9 @@ import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 /** Some messages of a stream, with their subjects. Never empty. Immutable. */
 public sealed interface MessageSet permits RunMessages, MessageRange {
+    /** A subject costs this much besides its own bytes. */
+    int SUBJECT_BYTES = 16;
+
     long first();
 
     long last();
@@ -14,4 +17,7 @@ public sealed interface MessageSet permits RunMessages, MessageRange {
 
     /** The messages in {@code from..to} that match. */
     SequenceRanges ranges(SubjectFilter filter, long from, long to);
+
+    /** What it costs to match these messages with one pattern, in compared bytes. */
+    long matchingBytes();
 }

@@ -9,6 +9,9 @@ import java.util.List;
 
 /** Some messages of one run, with their subjects. Immutable. */
 public final class RunMessages implements MessageSet {
+    /** The messages of a run with several subjects are selected one by one. */
+    private static final int MIXED_MESSAGE_BYTES = 4;
+
     private final long runFirst;
     private final List<ByteString> subjects;
     private final byte[] subjectOf;
@@ -56,10 +59,20 @@ public final class RunMessages implements MessageSet {
         return SequenceRanges.fromPairs(pairs);
     }
 
+    @Override
+    public long matchingBytes() {
+        long bytes = subjects.size() > 1 ? (long) MIXED_MESSAGE_BYTES * members.cardinality() : 0;
+        for (ByteString subject : subjects) {
+            bytes += SUBJECT_BYTES + subject.size();
+        }
+        return bytes;
+    }
+
     private BitSet select(SubjectFilter filter, long from, long to) {
+        boolean isAll = filter.isAll();
         BitSet matching = new BitSet();
         for (int i = 0; i < subjects.size(); i++) {
-            matching.set(i, filter.matches(subjects.get(i)));
+            matching.set(i, isAll || filter.matches(subjects.get(i)));
         }
         BitSet selected = new BitSet();
         if (matching.isEmpty() || from > to || from > last() || to < runFirst) {

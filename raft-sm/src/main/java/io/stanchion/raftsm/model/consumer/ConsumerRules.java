@@ -67,13 +67,15 @@ public final class ConsumerRules {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Fills in the defaults that the gateway cannot know. */
+    /** Fills in the defaults that the gateway cannot know. nats-server accepts an unlimited {@code max_ack_pending} in spite of a limit; here it gets the limit. */
     public ConsumerConfig withDefaults(ConsumerConfig config) {
         ConsumerConfig.Builder filled = config.toBuilder();
         ConsumerLimits limits = stream.getConsumerLimits();
         if (config.getMaxAckPending() == 0 && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE) {
             filled.setMaxAckPending(Math.min(
                     ackPendingLimit(), limits.getMaxAckPending() > 0 ? limits.getMaxAckPending() : MAX_ACK_PENDING));
+        } else if (isUnlimited(config) && ackPendingLimit() != Long.MAX_VALUE) {
+            filled.setMaxAckPending(ackPendingLimit());
         }
         if (config.getInactiveThresholdNanos() == 0) {
             long unlimited = config.getDurableName().isEmpty() ? EPHEMERAL_NANOS : 0;
@@ -84,6 +86,10 @@ public final class ConsumerRules {
             filled.setMaxBatch(settings.getMaxRequestBatch());
         }
         return filled.build();
+    }
+
+    private static boolean isUnlimited(ConsumerConfig config) {
+        return config.getMaxAckPending() < 0 && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE;
     }
 
     /** Why the stream cannot have a consumer with this configuration; null if it can. */
@@ -177,7 +183,9 @@ public final class ConsumerRules {
         long ackPending = wanted.getConsumerLimits().getMaxAckPending();
         String violating = consumers.stream()
                 .filter(consumer -> (threshold > 0 && consumer.config().getInactiveThresholdNanos() > threshold)
-                        || (ackPending > 0 && consumer.config().getMaxAckPending() > ackPending))
+                        || (ackPending > 0
+                                && (consumer.config().getMaxAckPending() > ackPending
+                                        || isUnlimited(consumer.config()))))
                 .limit(NAMES_MAX)
                 .map(JetStreamMember::name)
                 .collect(Collectors.joining(", "));

@@ -10,7 +10,9 @@ import io.stanchion.raftsm.model.stream.Matches;
 import io.stanchion.raftsm.model.stream.StreamContent;
 import io.stanchion.raftsm.model.stream.Work;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Finds the next messages of a consumer in one version of its stream. It may read the disk, so the leader runs it on another thread. */
 public final class ConsumerScan {
@@ -20,14 +22,25 @@ public final class ConsumerScan {
     /** A scan ends with this many matches, unless it selects the last messages of subjects. */
     private static final int MESSAGES_MAX = 16_384;
 
-    /** More deleted ranges than this stay pending until they are due. */
-    private static final int GONE_RANGES_MAX = 65_536;
+    /** More deleted ranges than this stay pending until they are due. More inferred ones need another scan. */
+    private static final int VERIFIED_RANGES_MAX = 65_536;
+
+    /** A larger selection needs further scans. */
+    private static final int SELECTED_MAX = 1 << 20;
 
     private final ScanRequest request;
     private final StreamContent content;
     private final PendingMessages matches = new PendingMessages();
     private long scannedUntil;
     private boolean isFull;
+
+    /** What the start policy selects up to {@link #selectedUntil}, from the first inferred or undelivered message on. Ascending. */
+    private long[] selected = {};
+
+    private long selectedUntil;
+
+    /** The selected messages that are not delivered yet, also those beyond {@link #selectedUntil}. */
+    private long selectedCount;
 
     private ConsumerScan(ScanRequest request, StreamContent content) {
         this.request = request;
@@ -40,12 +53,15 @@ public final class ConsumerScan {
     }
 
     private ScanResult run() {
-        long count = 0;
-        if (request.selection() != ScanRequest.Selection.ALL) {
-            count = select();
+        List<Range> inferred =
+                request.unverified().stream().filter(ScanRequest::isInferred).toList();
+        long lowest = inferred.isEmpty() ? request.first() : inferred.get(0).first();
+        if (lowest <= request.selectionEnd()) {
+            select(lowest);
         }
+        long count = selectedCount;
         if (request.isCounting()) {
-            long from = request.selection() == ScanRequest.Selection.ALL ? request.first() : request.selectionEnd() + 1;
+            long from = Math.max(request.first(), request.selectionEnd() + 1);
             count += from > content.last() ? 0 : content.count(request.filter(), from, Work.unlimited());
         }
         long sizeMax = matches.size() + MESSAGES_MAX;
@@ -58,7 +74,15 @@ public final class ConsumerScan {
             }
             scannedUntil = isFull ? scannedUntil : found.scannedUntil();
         }
-        return new ScanResult(content.version(), content.last(), matches, scannedUntil, count, gone());
+        PendingMessages delivered = new PendingMessages();
+        long verifiedUntil = findDelivered(inferred, delivered);
+        return new ScanResult(
+                content.version(),
+                content.last(),
+                matches,
+                scannedUntil,
+                count,
+                new ScanResult.Verification(gone(), SequenceRanges.covering(delivered.ranges()), verifiedUntil));
     }
 
     private void add(long first, long last) {
@@ -69,29 +93,40 @@ public final class ConsumerScan {
         }
     }
 
-    /** Adds the selected messages, and returns how many there are. A subject with a newer message than the selection gets that one. */
-    private long select() {
-        long[] selected = request.selection() == ScanRequest.Selection.LAST
-                ? new long[] {lastOfSelection()}
-                : content.lastPerSubject(request.filter());
-        long count = 0;
-        for (long sequence : selected) {
-            if (sequence >= request.first() && sequence <= request.selectionEnd()) {
-                add(sequence, sequence);
-                count++;
+    /** Finds the selected messages from this sequence on. A subject with a newer message than the selection gets that one. */
+    private void select(long lowest) {
+        LowestSequences found = new LowestSequences(SELECTED_MAX, request.selectionEnd());
+        LongConsumer collect = sequence -> {
+            if (sequence >= lowest && sequence <= request.selectionEnd()) {
+                found.add(sequence);
+                selectedCount += sequence >= request.first() ? 1 : 0;
             }
+        };
+        if (request.selection() == ScanRequest.Selection.LAST) {
+            collect.accept(lastOfSelection(Math.max(lowest, content.first())));
+        } else {
+            content.forEachLast(request.filter(), collect);
         }
-        scannedUntil = isFull ? scannedUntil : request.selectionEnd();
-        return count;
+        selected = found.toSortedArray();
+        selectedUntil = found.completeUntil();
+        for (int i = indexOfSelected(request.first()); i < selected.length && !isFull; i++) {
+            add(selected[i], selected[i]);
+        }
+        scannedUntil = isFull ? scannedUntil : Math.max(scannedUntil, selectedUntil);
+        isFull |= scannedUntil < request.selectionEnd();
+    }
+
+    private int indexOfSelected(long from) {
+        int found = Arrays.binarySearch(selected, from);
+        return found >= 0 ? found : -found - 1;
     }
 
     /** The last match up to the end of the selection; 0 if there is none. */
-    private long lastOfSelection() {
+    private long lastOfSelection(long lowest) {
         long last = content.lastOf(request.filter(), Work.unlimited());
         if (last <= request.selectionEnd()) {
             return last;
         }
-        long lowest = Math.max(request.first(), content.first());
         long end = request.selectionEnd();
         long found = 0;
         // The steps grow, because a mirror can have a hole of any length.
@@ -114,13 +149,41 @@ public final class ConsumerScan {
         return last;
     }
 
+    /** Collects the inferred messages that the consumer delivers. Returns how far it has examined them. */
+    private long findDelivered(List<Range> inferred, PendingMessages delivered) {
+        for (Range range : inferred) {
+            for (int i = indexOfSelected(range.first()); i < selected.length && selected[i] <= range.last(); i++) {
+                delivered.add(new Range(selected[i], selected[i], 0, 0, 0));
+                if (delivered.rangeCount() >= VERIFIED_RANGES_MAX) {
+                    return selected[i];
+                }
+            }
+            if (range.first() <= request.selectionEnd()
+                    && selectedUntil < Math.min(range.last(), request.selectionEnd())) {
+                return selectedUntil;
+            }
+            long next = Math.max(range.first(), request.selectionEnd() + 1);
+            while (next <= Math.min(range.last(), content.last())) {
+                Matches found = content.matches(request.filter(), next, range.last(), STEP_MESSAGES, Work.unlimited());
+                for (int i = 0; i < found.ranges().ranges(); i++) {
+                    delivered.add(
+                            new Range(found.ranges().first(i), found.ranges().last(i), 0, 0, 0));
+                }
+                if (delivered.rangeCount() >= VERIFIED_RANGES_MAX) {
+                    return found.scannedUntil();
+                }
+                next = found.scannedUntil() + 1;
+            }
+        }
+        return inferred.isEmpty() ? 0 : inferred.get(inferred.size() - 1).last();
+    }
+
     private SequenceRanges gone() {
         List<Range> gone = new ArrayList<>();
         for (Range range : request.unverified()) {
-            SubjectFilter filter = ScanRequest.isInferred(range) ? request.filter() : SubjectFilter.ALL;
             long next = range.first();
-            while (next <= Math.min(range.last(), content.last()) && gone.size() < GONE_RANGES_MAX) {
-                Matches found = content.matches(filter, next, range.last(), STEP_MESSAGES, Work.unlimited());
+            while (next <= Math.min(range.last(), content.last()) && gone.size() < VERIFIED_RANGES_MAX) {
+                Matches found = content.matches(SubjectFilter.ALL, next, range.last(), STEP_MESSAGES, Work.unlimited());
                 for (int i = 0; i < found.ranges().ranges(); i++) {
                     addGone(gone, next, found.ranges().first(i) - 1);
                     next = found.ranges().last(i) + 1;

@@ -134,6 +134,7 @@ public final class JetStreamMember extends StoredRow {
                 .setUsed(record.getUsed() || wanted.getUsed())
                 .setConfigured(wanted.getConfigured())
                 .setFilteredSince(isFilterChanged ? stream.channel().last() : record.getFilteredSince())
+                .setFilterChanges(record.getFilterChanges() + (isFilterChanged ? 1 : 0))
                 .build();
         charge.transfer(ownerOf(stream, record));
         charge.set(costOf(record));
@@ -146,13 +147,21 @@ public final class JetStreamMember extends StoredRow {
 
     /** Applies the part of a report that only JetStream has, after the consumer has applied the rest. */
     public void update(JetStreamProgress report, EffectCollector out) {
+        // Only the leader knows how far the former filter has come.
+        boolean knowsFilter = report.getFilterChanges() == record.getFilterChanges();
+        boolean isFirstWithFilter =
+                knowsFilter && report.getFilterChanges() != record.getProgress().getFilterChanges();
         record = record.toBuilder()
+                .setFilteredSince(isFirstWithFilter ? report.getFilteredSince() : record.getFilteredSince())
                 .setProgress(report.toBuilder().clearAcknowledged())
                 .setUsed(record.getUsed() || (isShared() && report.getReservedConsumerSeq() > 0))
                 .build();
         exhausted = SequenceRanges.fromPairs(report.getExhaustedList());
         changed();
         JetStreamMembers.of(stream).release(SequenceRanges.fromPairs(report.getAcknowledgedList()), out);
+        if (isFirstWithFilter) {
+            JetStreamMembers.of(stream).releaseAll(out);
+        }
     }
 
     /** The effect that gives the leader this member. */

@@ -193,7 +193,7 @@ public final class JetStreamMembers implements StreamConsumers {
 
     // Retention
 
-    private void releaseAll(EffectCollector out) {
+    void releaseAll(EffectCollector out) {
         if (stream.config().getRetention() == StreamConfig.Retention.INTEREST) {
             stream.release(stream.channel().first(), stream.channel().last(), out);
         }

@@ -7,6 +7,7 @@ import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.index.Index;
 import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.row.ChannelMessages;
+import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -73,9 +74,11 @@ final class ChannelContent extends StreamContent {
     }
 
     @Override
-    public long[] lastPerSubject(SubjectFilter filter) {
+    public void forEachLast(SubjectFilter filter, LongConsumer visitor) {
         long sequence = lastOf(filter, Work.unlimited());
-        return sequence == 0 ? new long[0] : new long[] {sequence};
+        if (sequence != 0) {
+            visitor.accept(sequence);
+        }
     }
 
     @Override

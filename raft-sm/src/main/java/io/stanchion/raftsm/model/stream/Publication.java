@@ -47,7 +47,7 @@ sealed class Publication permits ChannelPublication {
     private final Map<ByteString, LongPredicate> needed = new LinkedHashMap<>();
 
     /** For asking the consumers. It is not taken from the work for the limits. */
-    private final Work asking = Work.ofEntry();
+    private final Work asking;
 
     private final List<UnstoredRecords.Builder> exceptions = new ArrayList<>();
 
@@ -72,6 +72,7 @@ sealed class Publication permits ChannelPublication {
         this.records = records;
         this.out = out;
         config = stream.config();
+        asking = stream.askingWork();
         record = new StreamRecords(records);
         bytesBefore = editor.content().bytes;
     }
@@ -252,7 +253,7 @@ sealed class Publication permits ChannelPublication {
         editor.continueAt(sequence, timeNanos);
         SubjectRow row = editor.append(subject, editor.subject(subject), size, records, start, record.end());
         subject = row.subject; // the next message is likely to have it too, and the same object is found fastest
-        if (!asking.isLeft()) {
+        if (!asking.isLeft() && config.getRetention() == StreamConfig.Retention.INTEREST) {
             stream.sweepLater(row.last, row.last);
         }
 

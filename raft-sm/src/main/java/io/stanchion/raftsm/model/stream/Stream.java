@@ -248,6 +248,10 @@ public sealed class Stream permits ChannelStream {
         };
     }
 
+    final Work askingWork() {
+        return streams.askingWork();
+    }
+
     /** With how many filters {@link #neededOf} matches a subject. */
     final int filterCount() {
         return consumers.filterCount() + streams.copies().filterCount(this);

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -228,11 +228,9 @@ public sealed class StreamContent permits ChannelContent {
                 : Work.UNFINISHED;
     }
 
-    /** The last message of each subject that matches, ascending. Unbounded: only for a {@link #readView}. */
-    public long[] lastPerSubject(SubjectFilter filter) {
-        LongStream.Builder found = LongStream.builder();
-        visitSubjects(filter, Work.unlimited(), subject -> found.add(subject.last));
-        return found.build().sorted().toArray();
+    /** Passes on the last message of each subject that matches, in any order. Unbounded: only for a {@link #readView}. */
+    public void forEachLast(SubjectFilter filter, LongConsumer visitor) {
+        visitSubjects(filter, Work.unlimited(), subject -> visitor.accept(subject.last));
     }
 
     /** Passes on each subject that matches with its number of messages, in a stable order. Unbounded: only for a {@link #readView}. */

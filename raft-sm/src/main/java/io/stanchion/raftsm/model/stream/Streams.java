@@ -51,6 +51,7 @@ public final class Streams {
     private final StoreTotals totals = new StoreTotals();
     private List<ReplicaEvent> events = List.of();
     private Work work = Work.ofEntry();
+    private Work askingWork = Work.ofEntry();
     private long overheadBytes;
 
     private record Name(String account, String name) implements Comparable<Name> {
@@ -125,7 +126,13 @@ public final class Streams {
         return work;
     }
 
+    /** How much the publishes of the present entry may still ask consumers for their interest. */
+    Work askingWork() {
+        return askingWork;
+    }
+
     public void beginEntry() {
+        askingWork = Work.ofEntry();
         work = Work.ofEntry();
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.store.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -9,6 +10,7 @@ import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.stream.StreamContent;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 
 /** A machine on a real store, which applies entries as a node does. */
 final class StoredReplica implements AutoCloseable {
@@ -31,6 +34,13 @@ final class StoredReplica implements AutoCloseable {
         this.settings = settings;
         this.encryption = encryption;
         store = Store.open(directory, settings, encryption, faults::add);
+    }
+
+    /** Ascending. */
+    static long[] lastPerSubject(StreamContent content, SubjectFilter filter) {
+        LongStream.Builder found = LongStream.builder();
+        content.forEachLast(filter, found);
+        return found.build().sorted().toArray();
     }
 
     Store store() {

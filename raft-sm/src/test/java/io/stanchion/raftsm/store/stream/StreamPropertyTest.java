@@ -250,7 +250,7 @@ class StreamPropertyTest {
                     .isEqualTo(expected.size());
             assertSame(reader.next(id, filter, from), expected.isEmpty() ? null : model.messages.get(expected.get(0)));
             assertSame(reader.last(id, filter), matching.isEmpty() ? null : matching.get(matching.size() - 1));
-            assertThat(reader.<long[]>readSnapshot(id, content -> content.lastPerSubject(filter)))
+            assertThat(reader.<long[]>readSnapshot(id, content -> StoredReplica.lastPerSubject(content, filter)))
                     .containsExactly(
                             matching.stream()
                                     .collect(Collectors.toMap(Stored::subject, Stored::sequence, Math::max))

@@ -156,7 +156,7 @@ class StreamStorageTest {
                             }
                         })
                         .join();
-                return content.lastPerSubject(SubjectFilter.of("s.bucket.*"));
+                return StoredReplica.lastPerSubject(content, SubjectFilter.of("s.bucket.*"));
             });
 
             assertThat(lasts)
@@ -223,7 +223,9 @@ class StreamStorageTest {
                     replica,
                     () -> assertThat(replica.reader()
                                     .<long[]>readSnapshot(
-                                            id, content -> content.lastPerSubject(SubjectFilter.of("s.bucket.>"))))
+                                            id,
+                                            content -> StoredReplica.lastPerSubject(
+                                                    content, SubjectFilter.of("s.bucket.>"))))
                             .hasSize(keys));
 
             assertThat(Objects.requireNonNull(replica.reader().info(ACCOUNT, NAME))

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
-import io.stanchion.gateway.core.memory.ClientMemory.Owner;
+import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.node.delivery.Mailbox;
@@ -16,6 +16,7 @@ import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
@@ -27,25 +28,27 @@ import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.raftsm.model.consumer.ConsumerScan;
 import io.stanchion.raftsm.store.codec.MessageReader;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the {@link JetStreamConsumers} with the store, the routers and the clock. Members take turns round-robin, about one page each. A
- * member has no turn while it waits for the disk, or while its earlier messages are not sent. Nothing is sent unless the leader may deliver,
- * which is asked again after each read. Owned by the thread {@code leader-term}.
+ * Connects the {@link JetStreamConsumers} with the store, the routers and the clock. The timers and turns of the members are run round-robin
+ * by owner, for a limited time in each iteration; a turn sends about one page. A member has no turn while it waits for the disk, and a
+ * connection gets nothing while a large message is on its way to it. Nothing is sent unless the leader may deliver, which is asked again
+ * after each read. Owned by the thread {@code leader-term}.
  */
 public final class JetStreamDeliveries implements JetStreamSink {
     /** Turns between two timer checks. */
     private static final int TURNS_PER_ITERATION = 16;
+
+    /** After this time, timers and turns wait for the other work of the thread. */
+    private static final long ITERATION_NANOS = 5_000_000L;
 
     private final Term term;
     private final JetStreamPorts ports;
@@ -54,6 +57,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     private final JetStreamConsumers consumers;
     private final PageLoader loader;
     private final ScanQueue scans;
+    private final MatchingBudget matching;
     private final LargeDeliveries large;
     private final ViewLookups views;
     private final Outbox.PageBuffer buffer = new Outbox.PageBuffer();
@@ -61,16 +65,25 @@ public final class JetStreamDeliveries implements JetStreamSink {
     /** On the log's clock. */
     private final Deadlines<Long> timers = new Deadlines<>();
 
-    private final Set<Long> scheduled = new LinkedHashSet<>();
+    /** It may have steps of members that are gone. They do nothing. */
+    private final FairQueue<Owner, Step> steps = new FairQueue<>();
+
     private final Set<Long> loading = new HashSet<>();
 
-    /** Only of the members that have something to send. */
-    private final Map<Long, Outbox> outboxes = new LinkedHashMap<>();
+    /** Only those that have something to send, or wait for their large message. */
+    private final Map<Receiver, Outbox> outboxes = new LinkedHashMap<>();
 
-    /** The outbox of the member that has sent last, which saves a lookup for each message. */
+    private long lastOutboxId;
+
+    /** The outbox that was used last, which saves a lookup for each message. */
     private @Nullable Outbox lastOutbox;
 
-    private long lastMember;
+    private Receiver lastReceiver = new Receiver(0, 0);
+
+    private record Receiver(long member, int connection) {}
+
+    /** A due timer, or else a turn. */
+    private record Step(long member, boolean isTimer) {}
 
     /**
      * The parts of a term that JetStream shares with NATS Streaming.
@@ -94,7 +107,9 @@ public final class JetStreamDeliveries implements JetStreamSink {
         consumers = new JetStreamConsumers(leader.dispatchers, term.number(), leader.clocks::logNanos, this);
         loader = new PageLoader(reader, leader.mailbox, this::onLoaded);
         scans = new ScanQueue(loader.threads(), leader.mailbox);
-        large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, this::schedule);
+        matching = new MatchingBudget(leader.clocks::monotonicNanos);
+        // Each iteration flushes the outboxes, and the consumers poll a congested destination.
+        large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, outbox -> {});
         views = new ViewLookups(
                 ports.streams(), loader.threads(), leader.mailbox, new SkippedMessages(leader.dispatchers));
     }
@@ -110,25 +125,35 @@ public final class JetStreamDeliveries implements JetStreamSink {
     /** Does what is due, and a bounded part of what is queued. Returns whether there is more to send now. */
     public boolean runOnce() {
         long now = leader.clocks.logNanos();
-        List<Long> due = new ArrayList<>(0);
         for (Long member = timers.pollDue(now); member != null; member = timers.pollDue(now)) {
-            due.add(member);
+            add(new Step(member, true));
         }
-        due.forEach(consumers::onTimer);
         flush();
-        for (int i = 0; i < TURNS_PER_ITERATION && !scheduled.isEmpty(); i++) {
+        long start = leader.clocks.monotonicNanos();
+        int turns = 0;
+        while (!steps.isEmpty()
+                && turns < TURNS_PER_ITERATION
+                && leader.clocks.monotonicNanos() - start < ITERATION_NANOS) {
             if (!leader.mayDeliver.getAsBoolean()) {
                 return false;
             }
-            Long member = scheduled.iterator().next();
-            scheduled.remove(member);
-            // Otherwise the end of the load, or of the large message, schedules it again.
-            if (!loading.contains(member) && !large.isBusy(member)) {
-                consumers.serve(member);
-                flush();
+            Step step = steps.remove();
+            if (step.isTimer) {
+                consumers.onTimer(step.member);
+            } else if (!loading.contains(step.member)) { // otherwise the end of the load schedules it again
+                consumers.serve(step.member);
+                turns++;
             }
+            flush();
         }
-        return !scheduled.isEmpty();
+        return !steps.isEmpty();
+    }
+
+    private void add(Step step) {
+        Owner owner = consumers.ownerOf(step.member);
+        if (owner != null) {
+            steps.add(owner, step);
+        }
     }
 
     /** On the log's clock, or {@link Deadlines#NONE}. */
@@ -152,20 +177,22 @@ public final class JetStreamDeliveries implements JetStreamSink {
     private void flush() {
         if (!outboxes.isEmpty()) {
             lastOutbox = null;
-            outboxes.entrySet().removeIf(entry -> tryFlush(entry.getKey(), entry.getValue()));
+            outboxes.values().removeIf(this::tryFlush);
         }
     }
 
-    /** Returns whether the outbox is empty. */
-    private boolean tryFlush(long member, Outbox outbox) {
+    /** Returns whether all was sent. */
+    private boolean tryFlush(Outbox outbox) {
         for (Outbox.Item item = outbox.first(); item != null; item = outbox.first()) {
-            if (large.isBusy(member) || !leader.mayDeliver.getAsBoolean()) {
+            if (large.isBusy(outbox.id) || !leader.mayDeliver.getAsBoolean()) {
+                outbox.markWaiting();
                 return false;
             }
             Destination to = item.destination();
             if (item instanceof Outbox.Large waiting) {
-                Owner owner = Owner.of(to.account(), to.recipient().login().user(), member);
-                large.start(member, owner, waiting.message(), new LargeReceiver(outbox, waiting));
+                ClientMemory.Owner owner = ClientMemory.Owner.of(
+                        to.account(), to.recipient().login().user(), outbox.id);
+                large.start(outbox.id, owner, waiting.message(), new LargeReceiver(outbox, waiting));
                 continue;
             }
             outbox.removeFirst();
@@ -175,7 +202,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
                 routerOf(to).publish(single.message());
             }
         }
-        return true;
+        return !large.isBusy(outbox.id);
     }
 
     /** The message stays the first of its outbox until it is sent. */
@@ -214,10 +241,12 @@ public final class JetStreamDeliveries implements JetStreamSink {
         return ports.routers().apply(destination.account());
     }
 
-    private Outbox outboxOf(long member) {
-        if (lastOutbox == null || lastMember != member) {
-            lastOutbox = outboxes.computeIfAbsent(member, id -> new Outbox(term, buffer));
-            lastMember = member;
+    private Outbox outboxOf(long member, Destination destination) {
+        if (lastOutbox == null
+                || lastReceiver.member != member
+                || lastReceiver.connection != destination.connection()) {
+            lastReceiver = new Receiver(member, destination.connection());
+            lastOutbox = outboxes.computeIfAbsent(lastReceiver, first -> new Outbox(++lastOutboxId, term, buffer));
         }
         return lastOutbox;
     }
@@ -225,7 +254,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     // Calls from the consumers
 
     @Override
-    public Destination.Reach reach(Destination destination) {
+    public Destination.Reach reach(long member, Destination destination) {
         Router router = routerOf(destination);
         Subject subject = Outbox.subjectOf(destination);
         Object found = router.destination(subject, destination.recipient());
@@ -234,23 +263,25 @@ public final class JetStreamDeliveries implements JetStreamSink {
                         && !router.hasGroupMember(subject, Subject.of(destination.queueGroup())))) {
             return Destination.Reach.ABSENT;
         }
-        return router.isWritable(subject, found) ? Destination.Reach.READY : Destination.Reach.CONGESTED;
+        Outbox outbox = outboxes.get(new Receiver(member, destination.connection()));
+        boolean isBusy = outbox != null && large.isBusy(outbox.id);
+        return !isBusy && router.isWritable(subject, found) ? Destination.Reach.READY : Destination.Reach.CONGESTED;
     }
 
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
         ports.traffic().onDelivered(message.size());
-        outboxOf(member).add(destination, message);
+        outboxOf(member, destination).add(destination, message);
     }
 
     @Override
     public void send(long member, Destination destination, Status status) {
-        outboxOf(member).add(destination, status);
+        outboxOf(member, destination).add(destination, status);
     }
 
     @Override
     public void schedule(long member) {
-        scheduled.add(member);
+        add(new Step(member, false));
     }
 
     @Override
@@ -263,28 +294,37 @@ public final class JetStreamDeliveries implements JetStreamSink {
     @Override
     public void cancel(long member) {
         timers.remove(member);
-        scheduled.remove(member);
         loading.remove(member);
         loader.cancel(member);
         scans.cancel(member);
     }
 
-    /** A failure is reported by the leader's thread, as for any message that cannot be read. */
     @Override
-    public void scan(long member, ScanRequest request, Runnable onStarted, Consumer<ScanResult> onResult) {
-        scans.add(request.channelId(), member, onStarted, () -> {
-            try {
-                ScanResult result = ports.streams()
-                        .readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content));
-                if (result != null) {
-                    leader.mailbox.post(() -> onResult.accept(result));
-                }
-            } catch (RuntimeException e) {
-                leader.mailbox.post(() -> {
-                    throw e;
-                });
-            }
+    public void scan(long member, long channelId, Supplier<ScanRequest> onStarted, Consumer<ScanResult> onResult) {
+        scans.add(channelId, member, () -> {
+            ScanRequest request = onStarted.get();
+            return () -> runScan(request, onResult);
         });
+    }
+
+    /** Runs on a loader thread. A failure is reported by the leader's thread, as for any message that cannot be read. */
+    private void runScan(ScanRequest request, Consumer<ScanResult> onResult) {
+        try {
+            ScanResult result =
+                    ports.streams().readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content));
+            if (result != null) {
+                leader.mailbox.post(() -> onResult.accept(result));
+            }
+        } catch (RuntimeException e) {
+            leader.mailbox.post(() -> {
+                throw e;
+            });
+        }
+    }
+
+    @Override
+    public boolean trySpendOnMatching(long nanos) {
+        return matching.trySpend(nanos);
     }
 
     @Override

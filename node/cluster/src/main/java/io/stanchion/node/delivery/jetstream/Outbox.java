@@ -21,16 +21,23 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one JetStream member has yet to send, in order. Small messages to the same destination are collected in a page. Owned by the thread
+ * What one JetStream member has yet to send to one connection, in order. Small messages to the same destination are collected in a page. Owned by the thread
  * {@code leader-term}.
  */
 final class Outbox {
     /** Larger messages are sent one by one, which saves copies of them. */
     private static final int SMALL_BYTES_MAX = 4 * 1024;
 
+    /** Statuses are not charged to anybody. So they are dropped while this many items wait, and their requests time out. */
+    private static final int WAITING_ITEMS_MAX = 1_024;
+
+    /** Names its large messages. */
+    final long id;
+
     private final Term term;
     private final Deque<Item> items = new ArrayDeque<>();
     private final PageBuffer buffer;
+    private boolean isWaiting;
 
     /** Something to publish. */
     sealed interface Item {
@@ -93,7 +100,8 @@ final class Outbox {
         }
     }
 
-    Outbox(Term term, PageBuffer buffer) {
+    Outbox(long id, Term term, PageBuffer buffer) {
+        this.id = id;
         this.term = term;
         this.buffer = buffer;
     }
@@ -139,6 +147,9 @@ final class Outbox {
     }
 
     void add(Destination destination, Status status) {
+        if (isWaiting && items.size() >= WAITING_ITEMS_MAX) {
+            return;
+        }
         buffer.seal();
         byte[] block = status.toHeaderBlock();
         Subject reply = status.reply().isEmpty() ? null : Subject.of(status.reply());
@@ -147,6 +158,11 @@ final class Outbox {
 
     Message messageTo(Destination destination, @Nullable Subject reply, int headerBytes, ByteBuf content) {
         return new Message(subjectOf(destination), reply, headerBytes, content, term, null, destination.recipient());
+    }
+
+    /** Its items cannot be sent at once. */
+    void markWaiting() {
+        isWaiting = true;
     }
 
     /** The next item; null if all are sent. */
