@@ -69,6 +69,10 @@ final class TrainingClient implements AutoCloseable {
         return new TrainingClient(nats, "client-" + port, cluster);
     }
 
+    Connection connection() {
+        return nats;
+    }
+
     private byte[] request(String subject, MessageLite request) throws InterruptedException, TimeoutException {
         Message answer = nats.request(subject, request.toByteArray(), TIMEOUT);
         if (answer == null) {

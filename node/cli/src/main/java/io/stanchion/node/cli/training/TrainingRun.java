@@ -74,6 +74,8 @@ public final class TrainingRun {
                 awaitPort(node.clientPort());
                 try (TrainingClient client = TrainingClient.connect(node.clientPort(), "", CLUSTER)) {
                     client.work(messages / nodes.size());
+                    new JetStreamTrainingClient(client.connection(), "stream" + node.clientPort())
+                            .work(messages / nodes.size());
                 }
             }
             restart(nodes.get(1), second);
@@ -145,6 +147,7 @@ public final class TrainingRun {
             Files.writeString(node.file(), """
                     listen: "127.0.0.1:%d"
                     http: "127.0.0.1:%d"
+                    jetstream: enabled
                     streaming {
                       id: %s
                       dir: "%s"
