@@ -75,7 +75,6 @@ final class RaftCall<Q extends MessageLite, A extends MessageLite> {
             InstallSnapshotReplyProto.parser(),
             (raftRequestHandler, request) -> CompletableFuture.completedFuture(raftRequestHandler
                     .checkAddressee(request.getServerRequest())
-                    .server()
                     .installSnapshot(request)));
 
     static final RaftCall<ReadIndexRequestProto, ReadIndexReplyProto> READ_INDEX = new RaftCall<>(

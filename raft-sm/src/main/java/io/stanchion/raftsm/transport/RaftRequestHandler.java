@@ -7,6 +7,8 @@ import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -69,8 +71,7 @@ final class RaftRequestHandler {
     /** May block while the queue of the log is full. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto received) throws IOException {
         AppendEntriesRequestProto request = withSafeCommitIndex(received);
-        RaftServer.Division division = server.getDivision(
-                RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()));
+        RaftServer.Division division = divisionOf(request.getServerRequest());
         if (request.getEntriesCount() == 0) {
             return server.appendEntriesAsync(request).thenApply(reply -> {
                 updateBacklog(division);
@@ -79,11 +80,33 @@ final class RaftRequestHandler {
         }
         order.lock();
         try {
-            CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
+            CompletableFuture<AppendEntriesReplyProto> reply = OverlappingAppends.append(server, division, request);
             appended = CompletableFuture.allOf(appended, reply).handle((done, failure) -> null);
             return appended.thenCompose(done -> reply).thenCompose(ready -> confirm(division, request, ready));
         } finally {
             order.unlock();
+        }
+    }
+
+    /** Ratis 3.3.0 adopts the configuration in the request even if it refuses the sender as a deposed leader. */
+    InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        boolean isDeposed = request.getLeaderTerm() < termOf(divisionOf(request.getServerRequest()));
+        return server.installSnapshot(
+                isDeposed
+                        ? request.toBuilder()
+                                .clearLastRaftConfigurationLogEntryProto()
+                                .build()
+                        : request);
+    }
+
+    private RaftServer.Division divisionOf(RaftRpcRequestProto request) throws IOException {
+        return server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
+    }
+
+    /** Takes the lock of Ratis, under which a vote first reads the log and then changes the term. */
+    private static long termOf(RaftServer.Division division) {
+        synchronized (division) {
+            return division.getInfo().getCurrentTerm();
         }
     }
 
@@ -112,6 +135,15 @@ final class RaftRequestHandler {
         updateBacklog(division);
         if (reply.getResult() != AppendResult.SUCCESS) {
             return CompletableFuture.completedFuture(reply);
+        }
+        // Ratis checks the term before it appends. A vote in between has not seen the entries, so they must not count.
+        long term = termOf(division);
+        if (term > request.getLeaderTerm()) {
+            return CompletableFuture.completedFuture(reply.toBuilder()
+                    .setResult(AppendResult.NOT_LEADER)
+                    .setTerm(term)
+                    .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+                    .build());
         }
         long onDisk = division.getRaftLog().getFlushIndex();
         if (onDisk < reply.getMatchIndex()) { // an earlier write of the same entries has failed

@@ -27,6 +27,8 @@ public final class RaftTransport implements RpcType {
      */
     public static Parameters use(RaftProperties properties, TransportSettings settings) {
         RaftConfigKeys.Rpc.setType(properties, new RaftTransport());
+        // Otherwise a follower appends on another thread: half the throughput, and OverlappingAppends would not work.
+        properties.set("raft.server.log.append-entries.compose.enabled", "false");
         Parameters parameters = new Parameters();
         parameters.put(SETTINGS, settings, TransportSettings.class);
         return parameters;

@@ -34,10 +34,13 @@ class RaftRequestHandlerTest {
     private final RaftLog log = played(RaftLog.class, (self, method, arguments) -> onDisk);
 
     /** A new member is starting until it has caught up. */
-    private final DivisionInfo info = played(
-            DivisionInfo.class,
-            (self, method, arguments) ->
-                    method.getName().equals("getLifeCycleState") ? LifeCycle.State.STARTING : applied);
+    private final DivisionInfo info =
+            played(DivisionInfo.class, (self, method, arguments) -> switch (method.getName()) {
+                case "getLifeCycleState" -> LifeCycle.State.STARTING;
+                case "isFollower" -> true;
+                case "getCurrentTerm" -> 0L;
+                default -> applied;
+            });
 
     private final RaftServer.Division division = played(
             RaftServer.Division.class,

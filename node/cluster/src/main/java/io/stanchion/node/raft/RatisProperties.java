@@ -47,8 +47,6 @@ final class RatisProperties {
     private static void log(RaftProperties properties, boolean isLasting) {
         // Writes an extra entry, with an fsync, for nearly every write. It only helps after the loss of a majority.
         properties.set("raft.server.log.log-metadata.enabled", "false");
-        // Serializes a follower's appends: half the throughput.
-        properties.set("raft.server.log.append-entries.compose.enabled", "false");
         // Commit only what is on this node's own disk, so that the log survives a power failure.
         properties.set("raft.server.log.unsafe-flush.enabled", Boolean.toString(!isLasting));
         properties.set("raft.server.log.async-flush.enabled", "false");

@@ -10,12 +10,10 @@ import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ReplicaInfo;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,20 +38,7 @@ final class RaftGroupInfo {
 
     /** At least one. */
     int nodeCount() {
-        return nodeIds().size();
-    }
-
-    /**
-     * Ratis may know no members although the node follows a leader: it forgets a configuration entry that replaces an uncommitted entry, which
-     * happens to a node that has led a new cluster for a moment.
-     */
-    private List<String> nodeIds() {
-        List<GroupMember> inLog = raft.members();
-        return inLog.isEmpty()
-                ? Stream.concat(Stream.of(raft.nodeId()), parts.links().peerAddresses().members().stream())
-                        .sorted()
-                        .toList()
-                : inLog.stream().map(GroupMember::nodeId).toList();
+        return Math.max(1, raft.members().size());
     }
 
     /** Only the leader knows how far the others are. A follower reports whether it is connected to them. */
@@ -61,9 +46,9 @@ final class RaftGroupInfo {
         String leader = raft.leader();
         Map<String, Candidate> followers = followers();
         ClusterInfo.Builder info = ClusterInfo.newBuilder().setName(clusterName).setLeader(serverName(leader));
-        for (String nodeId : nodeIds()) {
-            if (!nodeId.equals(leader)) {
-                info.addReplicas(describe(nodeId, followers.get(nodeId)));
+        for (GroupMember member : raft.members()) {
+            if (!member.nodeId().equals(leader)) {
+                info.addReplicas(describe(member.nodeId(), followers.get(member.nodeId())));
             }
         }
         return info.build();
@@ -117,7 +102,8 @@ final class RaftGroupInfo {
         }
         Optional<String> transferee = preferred.isEmpty()
                 ? Optional.of("")
-                : nodeIds().stream()
+                : raft.members().stream()
+                        .map(GroupMember::nodeId)
                         .filter(id -> serverName(id).equals(preferred))
                         .findFirst();
         if (transferee.isEmpty()) {

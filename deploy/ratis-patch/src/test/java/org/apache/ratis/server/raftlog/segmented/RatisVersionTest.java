@@ -20,6 +20,6 @@ class RatisVersionTest {
                 "3.3.0",
                 ratis.getProperty("version"),
                 "check what has changed in SegmentedRaftLogOutputStream, BufferedWriteChannel and PureJavaCrc32C of"
-                        + " Ratis, adapt the classes of this module, then change the version here");
+                        + " Ratis, adapt the classes of this module, check the workarounds in raft-sm/DESIGN.md, then change the version here");
     }
 }
