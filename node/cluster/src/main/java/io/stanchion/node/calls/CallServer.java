@@ -33,7 +33,8 @@ public final class CallServer implements AutoCloseable {
         this.work = work;
         this.reads = new ReadQueue(context, this::read);
         this.barriers = new CatalogBarriers(context);
-        repliesByGateway.put(context.nodeId(), new ReceivedCall.Replies(ownGateway, () -> true));
+        repliesByGateway.put(
+                context.nodeId(), new ReceivedCall.Replies((request, reply) -> ownGateway.accept(reply), () -> true));
     }
 
     public void onLeaderReady(long term) {

@@ -4,8 +4,8 @@ import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.QueryReply;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * A request on the leader.
@@ -16,10 +16,11 @@ import java.util.function.Consumer;
 record ReceivedCall(String gateway, long number, LeaderRequest request, long sinceNanos, Replies replies) {
 
     /** Thread-safe; no call blocks. */
-    record Replies(Consumer<NumberedReply> path, BooleanSupplier hasRoom) {}
+    record Replies(BiConsumer<LeaderRequest, NumberedReply> path, BooleanSupplier hasRoom) {}
 
     void reply(LeaderReply reply) {
         replies.path.accept(
+                request,
                 NumberedReply.newBuilder().setNumber(number).setReply(reply).build());
     }
 
@@ -30,6 +31,7 @@ record ReceivedCall(String gateway, long number, LeaderRequest request, long sin
     /** Makes the gateway send the request again. */
     void refuse() {
         replies.path.accept(
+                request,
                 NumberedReply.newBuilder().setNumber(number).setNotLeader(true).build());
     }
 }

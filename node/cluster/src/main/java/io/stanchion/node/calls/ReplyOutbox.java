@@ -2,6 +2,7 @@ package io.stanchion.node.calls;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.jetstream.LeaderFrame;
+import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,12 +11,26 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The replies to one gateway. Those that collect until the thread of its link runs travel in one frame. Thread-safe. */
+/**
+ * The replies to one gateway. Those that collect until the thread of its link runs travel in one frame. Thread-safe.
+ *
+ * <p>Queries that read the store wait for {@link #hasRoom}. The leader's thread cannot wait, so a backlog of its replies is limited: first the
+ * longer ones become failures, then replies are dropped, and their requests time out.
+ */
 final class ReplyOutbox {
     /** A larger reply is sent in parts, so that it neither overflows the queue of the link nor delays other frames. */
     private static final int PART_BYTES = 1 << 20;
 
     private static final int FRAME_BYTES_MAX = 256 << 10;
+
+    /** More than the queries that wait for room can add. Parts do not count, because one message may be larger. */
+    static final long BACKLOG_BYTES_MAX = 8 << 20;
+
+    private static final int SHORT_REPLY_BYTES_MAX = 4 << 10;
+
+    /** The objects of a reply. */
+    private static final int OVERHEAD_BYTES = 128;
+
     private static final long RETRY_MILLIS = 5;
 
     /** A link that is replaced drops its tasks. So a drain that has not finished after this time is scheduled again. */
@@ -27,6 +42,7 @@ final class ReplyOutbox {
     // Guarded by this.
     private final Deque<NumberedReply> replies = new ArrayDeque<>();
     private long bytes;
+    private long backlogBytes;
     private boolean isScheduled;
     private long scheduledNanos;
 
@@ -38,19 +54,41 @@ final class ReplyOutbox {
     /** Whether more queries of this gateway should be answered now. */
     boolean hasRoom() {
         synchronized (this) {
-            if (bytes > PART_BYTES) {
+            if (Math.max(bytes, backlogBytes) > PART_BYTES) {
                 return false;
             }
         }
         return context.isWritable(gateway);
     }
 
-    void add(NumberedReply reply) {
+    void add(LeaderRequest request, NumberedReply reply) {
+        long backlog = backlogBytes();
+        // The end of a pull is never dropped: the gateway waits for it without a timeout, and limits its pulls.
+        if (backlog > 2 * BACKLOG_BYTES_MAX && !request.getConsumer().hasPull()) {
+            return;
+        }
+        boolean isRefused = backlog > BACKLOG_BYTES_MAX && reply.getSerializedSize() > SHORT_REPLY_BYTES_MAX;
+        enqueue(
+                isRefused
+                        ? reply.toBuilder().setReply(CallForwarder.UNAVAILABLE).build()
+                        : reply);
+    }
+
+    private synchronized long backlogBytes() {
+        return backlogBytes;
+    }
+
+    private static long backlogBytesOf(NumberedReply reply) {
+        return reply.hasPart() || reply.hasLastPart() ? 0 : OVERHEAD_BYTES + reply.getSerializedSize();
+    }
+
+    private void enqueue(NumberedReply reply) {
         List<NumberedReply> parts = reply.getSerializedSize() > PART_BYTES ? split(reply) : List.of(reply);
         synchronized (this) {
             for (NumberedReply part : parts) {
                 replies.add(part);
                 bytes += part.getSerializedSize();
+                backlogBytes += backlogBytesOf(part);
             }
             if (isScheduled && context.nanos() - scheduledNanos < LOST_NANOS) {
                 return;
@@ -77,6 +115,9 @@ final class ReplyOutbox {
 
     /** A gateway sends requests as soon as it sees a connection, which may be a moment before this node does. So replies wait for one. */
     private void schedule(long sinceNanos) {
+        synchronized (this) {
+            scheduledNanos = context.nanos(); // otherwise each second of waiting would add a timer
+        }
         if (context.isWritable(gateway) && context.mesh().execute(gateway, this::drain)) {
             return;
         }
@@ -91,6 +132,7 @@ final class ReplyOutbox {
     private synchronized void discard() {
         replies.clear();
         bytes = 0;
+        backlogBytes = 0;
         isScheduled = false;
     }
 
@@ -114,6 +156,7 @@ final class ReplyOutbox {
         while (!replies.isEmpty() && before - bytes < FRAME_BYTES_MAX) {
             NumberedReply reply = replies.remove();
             bytes -= reply.getSerializedSize();
+            backlogBytes -= backlogBytesOf(reply);
             frame.addReplies(reply);
         }
         return frame.build();

@@ -14,6 +14,7 @@ import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
 import io.stanchion.raftsm.effect.Effect.SessionOpened;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +57,9 @@ final class LeaderTerm implements Runnable {
     /** Tasks taken from the mailbox in the current iteration. */
     private final List<Runnable> received = new ArrayList<>();
 
+    /** Tasks that wait for effects, in the order of their arrival. Their gateways limit them. */
+    private final Queue<AfterEffects> deferred = new ArrayDeque<>();
+
     private final Proposer proposer;
     private final TermProposals proposals;
     private final Deliveries deliveries;
@@ -68,6 +72,8 @@ final class LeaderTerm implements Runnable {
     private final Set<String> awaited = new HashSet<>();
 
     private volatile boolean closed;
+
+    private record AfterEffects(long position, Runnable task) {}
 
     LeaderTerm(long term, LeaderSettings settings, LeaderContext ports) {
         this.term = term;
@@ -131,6 +137,12 @@ final class LeaderTerm implements Runnable {
         return !closed;
     }
 
+    /** Like {@link #execute}, for a task that must see the effects of all entries that are applied now, even while deliveries hold them up. */
+    boolean executeAfterEffects(Runnable task) {
+        AfterEffects waiting = new AfterEffects(effects.end(), task);
+        return execute(() -> deferred.add(waiting));
+    }
+
     /** Completes when the log knows all that was delivered and acknowledged until now. Called from any thread. */
     CompletableFuture<Void> report() {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -192,9 +204,12 @@ final class LeaderTerm implements Runnable {
         for (Runnable message = mailbox.poll(); message != null; message = mailbox.poll()) {
             received.add(message);
         }
-        takeEffects(); // first what the log had applied when the messages were sent
+        takeEffects(); // first what the log had applied when the messages were sent, unless deliveries are full
         received.forEach(Runnable::run);
         received.clear();
+        while (!deferred.isEmpty() && effects.hasPassed(deferred.element().position)) {
+            deferred.remove().task.run();
+        }
         proposals.propose();
         channels.fire();
         heartbeats.ask();

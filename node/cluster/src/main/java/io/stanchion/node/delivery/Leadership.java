@@ -194,7 +194,7 @@ public final class Leadership implements AutoCloseable {
 
     private boolean withDeliveries(Consumer<Deliveries> action) {
         LeaderTerm leading = current.get();
-        return leading != null && leading.execute(() -> action.accept(leading.deliveries()));
+        return leading != null && leading.executeAfterEffects(() -> action.accept(leading.deliveries()));
     }
 
     /**

@@ -16,8 +16,11 @@ public record Voters(RaftNode node) {
             return false;
         }
         RaftConfiguration group = running.getRaftConf();
-        Collection<RaftPeer> previous = group.getPreviousPeers();
-        return isMajority(nodeIds, group.getCurrentPeers()) && (previous.isEmpty() || isMajority(nodeIds, previous));
+        return areQuorum(nodeIds, group.getCurrentPeers(), group.getPreviousPeers());
+    }
+
+    static boolean areQuorum(Set<String> nodeIds, Collection<RaftPeer> current, Collection<RaftPeer> previous) {
+        return isMajority(nodeIds, current) && (previous.isEmpty() || isMajority(nodeIds, previous));
     }
 
     private static boolean isMajority(Set<String> nodeIds, Collection<RaftPeer> voters) {

@@ -11,6 +11,7 @@ import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
+import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -63,7 +64,16 @@ class CallsTest {
         final CallServer server;
         final FollowerAnswers answers;
         final List<ConsumerRequest> received = new ArrayList<>();
-        MeshConnection connection = new MeshConnection(new NextHop.Path() {}, new Object());
+        final List<NumberedReply> receivedReplies = new ArrayList<>();
+        boolean isWritable = true;
+        MeshConnection connection = new MeshConnection(
+                new NextHop.Path() {
+                    @Override
+                    public boolean isWritable() {
+                        return isWritable;
+                    }
+                },
+                new Object());
         String leader = "a";
         long term = 1;
         long applied = 1;
@@ -82,7 +92,7 @@ class CallsTest {
                     this,
                     () -> leader,
                     () -> term,
-                    voters -> voters.size() >= 2,
+                    voters -> 2 * voters.size() > nodes.size(),
                     () -> applied,
                     manual,
                     () -> nowMillis * 1_000_000);
@@ -108,6 +118,7 @@ class CallsTest {
             Node to = nodes.get(nodeId);
             if (!isCutOff && !to.isCutOff) {
                 inTransit.add(() -> {
+                    to.receivedReplies.addAll(frame.getRepliesList());
                     to.forwarder.onReplies(frame.getRepliesList());
                     to.server.onFrame(id, frame);
                     to.answers.onFrame(id, frame);
@@ -212,6 +223,68 @@ class CallsTest {
         pass(5_000);
 
         assertThat(answeredBy()).containsExactly("a", "UNAVAILABLE");
+    }
+
+    @Test
+    void shouldNotAnswerFromALeaderThatHasVotedInALaterTerm() {
+        c.forwarder.call(QUERY, replies::add);
+        a.term = 2; // with b, it has elected b; c has not heard of that
+
+        pass(0);
+
+        assertThat(replies).isEmpty();
+    }
+
+    @Test
+    void shouldNotCountAnAnswerToAProbeOfAnEarlierTerm() {
+        a.forwarder.call(QUERY, replies::add);
+        List<Runnable> oldProbes = List.copyOf(inTransit);
+        inTransit.clear();
+        nodes.values().forEach(node -> node.term = 3);
+        a.server.onLeaderReady(3);
+        oldProbes.forEach(Runnable::run);
+        a.isCutOff = true;
+
+        a.forwarder.retry();
+        pass(0);
+
+        assertThat(replies).isEmpty();
+    }
+
+    @Test
+    void shouldNeedThreeOfFiveNodesEvenForTheQueryOfAFollower() {
+        List.of(c, new Node("d"), new Node("e")).forEach(node -> node.isCutOff = true);
+        b.call(QUERY);
+        pass(1_000);
+        assertThat(replies).isEmpty();
+
+        c.isCutOff = false;
+        pass(1_000);
+        assertThat(answeredBy()).containsExactly("a");
+    }
+
+    @Test
+    void shouldLimitTheRepliesThatWaitForAGatewayThatDoesNotRead() {
+        int replyBytes = 512 << 10;
+        a.content = QueryReply.newBuilder().addNames("x".repeat(replyBytes)).build();
+        a.isWritable = false;
+        LeaderFrame.Builder queries = LeaderFrame.newBuilder().setTerm(1);
+        for (int i = 0; i < 1_000; i++) {
+            queries.addRequestsBuilder().setRequest(QUERY);
+        }
+        LeaderFrame frame = queries.build();
+        for (int i = 0; i < 200; i++) {
+            a.server.onFrame("b", frame);
+            pass(20);
+        }
+        assertThat(timers).hasSize(1);
+
+        a.isWritable = true;
+        pass(100);
+
+        assertThat(b.receivedReplies).hasSizeBetween(1_000, 100_000);
+        assertThat(b.receivedReplies.stream().filter(reply -> reply.getReply().hasRead()))
+                .hasSize((int) (ReplyOutbox.BACKLOG_BYTES_MAX / replyBytes));
     }
 
     @Test

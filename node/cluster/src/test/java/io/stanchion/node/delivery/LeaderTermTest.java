@@ -316,6 +316,22 @@ class LeaderTermTest {
     }
 
     @Test
+    void shouldLetAQuerySeeAllAppliedEntriesWhileDeliveriesHoldUpTheirEffects() {
+        LeaderFixture leader = afterTheStartOfItsTerm();
+        leader.subscribe("inbox");
+        leader.term.submit(
+                Stream.generate(this::deliver).limit(LeaderSettings.EFFECTS_MAX).toList());
+        leader.term.submit(List.of(deliver()));
+        List<Long> seen = new ArrayList<>();
+
+        leader.term.executeAfterEffects(() -> seen.add(
+                (long) leader.term.deliveries().statusAfter(9, 0).orElseThrow().total()));
+        leader.run();
+
+        assertThat(seen).containsExactly(subscriptions);
+    }
+
+    @Test
     void shouldReportCorruptionAsAFault() throws Exception {
         AtomicReference<Throwable> fault = new AtomicReference<>();
         LeaderContext ports = portsReading((id, first, last, to) -> {
