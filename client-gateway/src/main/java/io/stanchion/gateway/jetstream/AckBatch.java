@@ -2,6 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.EventLoopIteration;
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.Charge;
@@ -42,6 +43,10 @@ final class AckBatch {
     private final String stream;
     private final String consumer;
     private final Login login;
+
+    /** A link to a hub has the login of anonymous clients, but not their permissions. */
+    private final Permissions permissions;
+
     private final Charge charge;
     private final boolean isPermitted;
     private final ConsumerRequest.Builder request = ConsumerRequest.newBuilder();
@@ -57,13 +62,14 @@ final class AckBatch {
         this.stream = stream;
         this.consumer = consumer;
         this.login = sender.login();
+        this.permissions = sender.permissions();
         this.charge = context.newCharge(sender);
         this.isPermitted = context.channelAccess().mayConsume(sender.permissions(), stream, consumer);
         request.setRestrictedUser(ChannelAccess.restrictedUser(login, sender.permissions(), consumer));
     }
 
     /** The open batch of this thread. The caller adds one ack, and then calls {@link #sendAllSoon}. */
-    @SuppressWarnings("ReferenceEquality") // each account has one context
+    @SuppressWarnings("ReferenceEquality") // each account has one context, and each user one set of permissions
     static AckBatch of(JetStreamContext context, Responses responses, String stream, String consumer, Sender sender) {
         List<AckBatch> open = OPEN.get();
         Login login = sender.login();
@@ -73,6 +79,7 @@ final class AckBatch {
                     && batch.consumer.equals(consumer)
                     && batch.stream.equals(stream)
                     && batch.login.equals(login)
+                    && batch.permissions == sender.permissions()
                     && batch.plainCount + batch.request.getAcksCount() < ACKS_MAX) {
                 return batch;
             }

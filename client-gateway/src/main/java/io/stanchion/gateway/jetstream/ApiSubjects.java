@@ -85,8 +85,7 @@ final class ApiSubjects {
 
     private static boolean isPermitted(Message request, Subject subject) {
         Sender sender = Objects.requireNonNull(request.sender());
-        return !sender.login().isRestricted()
-                || !SubjectAccess.permissionsOf(sender).publish().denies(subject, null);
+        return !SubjectAccess.permissionsOf(sender).publish().denies(subject, null);
     }
 
     /** As in nats-server, an unknown subject gets no answer: clients would take a 503 status for "JetStream is not enabled". */

@@ -43,8 +43,7 @@ final class LongAckSubjects {
         AckRequests acks = acksOfStream.apply(tokens.get(STREAM_TOKEN));
         Sender sender = Objects.requireNonNull(ack.sender());
         return acks != null
-                && (!sender.login().isRestricted()
-                        || SubjectAccess.permissionsOf(sender).publish().permits(plain))
+                && SubjectAccess.permissionsOf(sender).publish().permits(plain)
                 && acks.onAck(ack.withSubjects(plain, ack.reply()));
     }
 }

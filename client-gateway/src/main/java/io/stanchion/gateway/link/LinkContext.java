@@ -5,6 +5,7 @@ import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemory;
@@ -112,6 +113,12 @@ public final class LinkContext {
     /** The domain of this node's JetStream: null if JetStream is off, and empty if it has no domain. */
     public @Nullable String jetStreamDomain() {
         return server.clientPort(ConnectionType.STANDARD).info().jetStreamDomain();
+    }
+
+    /** The prefix of the API in this node's JetStream domain; null without one. A server with the same domain would serve its requests, too. */
+    public @Nullable Subject jetStreamDomainApi() {
+        String domain = jetStreamDomain();
+        return domain == null || domain.isEmpty() ? null : Subject.of("$JS." + domain + ".API.");
     }
 
     /** The event loop that owns the diallers, and state that several links share. It also serves sockets, so it must not block. */

@@ -3,10 +3,9 @@ package io.stanchion.gateway.core;
 import io.stanchion.proto.Login;
 
 /** A client as a service sees it. */
-public record StubSender(String user, Permissions permissions, long source) implements Sender {
-    @Override
-    public Login login() {
-        return new Login(user, !permissions.areAll());
+public record StubSender(String user, Permissions permissions, long source, Login login) implements Sender {
+    public StubSender(String user, Permissions permissions, long source) {
+        this(user, permissions, source, new Login(user, !permissions.areAll()));
     }
 
     @Override

@@ -57,6 +57,16 @@ class ConsumerRequestsTest {
     }
 
     @Test
+    void shouldNotPassOnAcksUnderThePermissionsOfAnotherSenderWithTheSameLogin() throws Exception {
+        inOneIteration(() -> {
+            ack("C", 1, null, "");
+            js.send(HubPermissionsTest.hubWithout("s.>"), "$JS.ACK.S.C.1.2.2.1.0", null, "", "");
+        });
+
+        assertThat(requests()).hasSize(2);
+    }
+
+    @Test
     void shouldSendTheAcksOfOneIterationAsRangesAndBeforeALaterPull() throws Exception {
         inOneIteration(() -> {
             LongStream.of(3, 1, 2, 2, 9).forEach(sequence -> ack("C", sequence, null, "+ACK"));

@@ -68,9 +68,14 @@ public final class SubjectAccess {
                 && !publish.deniesAnyOf(Subject.of(create + ".>"), null);
     }
 
-    /** The recipient of the messages that JetStream sends to a subject that this user has named. */
+    /**
+     * The recipient of the messages that JetStream sends to a subject that this user has named. A link to a hub has deny lists, but no user of
+     * its own. So nobody receives what it has sent to a denied subject.
+     */
     public static Recipient recipient(Login login, Permissions user, Subject subject) {
-        return Recipient.ofJetStream(
-                login, login.isRestricted() && !user.publish().permits(subject));
+        if (user.areAll() || user.publish().permits(subject)) {
+            return Recipient.ofJetStream(login, false);
+        }
+        return Recipient.ofJetStream(login.isRestricted() ? login : Login.FOREIGN, true);
     }
 }

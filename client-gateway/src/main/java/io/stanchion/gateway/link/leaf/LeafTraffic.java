@@ -32,7 +32,6 @@ final class LeafTraffic {
     private final LoopDetector loops;
     private final LinkBinding binding;
 
-    /** The API of this node's JetStream domain; null if there is none. A server with the same domain would carry out its requests, too. */
     private final @Nullable Subject ownDomain;
 
     private int drops;
@@ -44,8 +43,7 @@ final class LeafTraffic {
         this.link = link;
         this.rules = rules;
         this.loops = loops;
-        String domain = context.jetStreamDomain();
-        this.ownDomain = domain == null || domain.isEmpty() ? null : Subject.of("$JS." + domain + ".API.");
+        this.ownDomain = context.jetStreamDomainApi();
         this.binding =
                 link.bind(account, link.isDialled() ? Hop.HUB : Hop.LEAF, spokeCluster, rules.login(), this::sends);
     }

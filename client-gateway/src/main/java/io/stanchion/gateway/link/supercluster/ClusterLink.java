@@ -3,6 +3,7 @@ package io.stanchion.gateway.link.supercluster;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Registration;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.link.Dialect;
@@ -23,10 +24,14 @@ import org.jspecify.annotations.Nullable;
  * event loop; any thread may read {@link #peer}.
  */
 abstract sealed class ClusterLink implements Dialect permits InboundLink, OutboundLink {
+    private static final Subject JETSTREAM_API = Subject.of("$JS.API.");
+
     final Link link;
     final LinkContext context;
     final LocalCluster local;
     final RemoteClusters remotes;
+    private final boolean hasJetStream;
+    private final @Nullable Subject ownDomain;
 
     private volatile ClusterInfo peer = new ClusterInfo("", List.of());
     private long peerBytes;
@@ -38,6 +43,8 @@ abstract sealed class ClusterLink implements Dialect permits InboundLink, Outbou
         this.context = context;
         this.local = local;
         this.remotes = remotes;
+        this.hasJetStream = context.jetStreamDomain() != null;
+        this.ownDomain = context.jetStreamDomainApi();
     }
 
     /** The other cluster, as its server has last described it. */
@@ -101,8 +108,24 @@ abstract sealed class ClusterLink implements Dialect permits InboundLink, Outbou
         });
     }
 
+    /** A JetStream in the other cluster would carry out the requests for ours a second time. The system account has none here. */
     final LinkBinding bind(Account account) {
-        return link.bind(account, Hop.SUPER_CLUSTER, "", Login.ANONYMOUS, message -> true);
+        boolean sendsAll = !hasJetStream || account.equals(context.accounts().system());
+        return link.bind(
+                account,
+                Hop.SUPER_CLUSTER,
+                "",
+                Login.ANONYMOUS,
+                message -> sendsAll || !isForOwnJetStream(message.subject()));
+    }
+
+    private boolean isForOwnJetStream(Subject subject) {
+        return isOwnJetStreamApi(subject) || (ownDomain != null && subject.startsWith(ownDomain));
+    }
+
+    /** Whether this node serves JetStream, and the subject belongs to the API without a domain. */
+    final boolean isOwnJetStreamApi(Subject subject) {
+        return hasJetStream && subject.startsWith(JETSTREAM_API);
     }
 
     /** Closes the link, because the other server has sent what belongs on the link in the other direction. */

@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class InboundLink extends ClusterLink {
-    private static final Subject JETSTREAM_API = Subject.of("$JS.API.");
-
-    private final boolean hasJetStream;
     private String cluster = "";
     private List<String> toldAddresses = List.of();
 
@@ -40,7 +37,6 @@ final class InboundLink extends ClusterLink {
 
     InboundLink(Link link, LinkContext context, LocalCluster local, RemoteClusters remotes) {
         super(link, context, local, remotes);
-        this.hasJetStream = context.jetStreamDomain() != null;
     }
 
     @Override
@@ -100,7 +96,7 @@ final class InboundLink extends ClusterLink {
 
     /** The other cluster may have a JetStream of its own, so its clients reach ours only by the domain. */
     private boolean isTaken(Account account, Subject subject) {
-        if (hasJetStream && subject.startsWith(JETSTREAM_API)) {
+        if (isOwnJetStreamApi(subject)) {
             return false;
         }
         return !SystemImports.contains(subject)

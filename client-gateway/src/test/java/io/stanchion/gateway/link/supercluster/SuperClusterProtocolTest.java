@@ -80,6 +80,24 @@ class SuperClusterProtocolTest {
     }
 
     @Test
+    void shouldNotSendTheRequestsForItsOwnJetStreamToAnotherCluster() throws Exception {
+        ServerSocket port = listen();
+        TestNode node = named("near")
+                .withJetStream("here")
+                .dialling("far", port.getLocalPort())
+                .start(resources);
+        ScriptedServer far = accept(port, info("far"), "RS+ A $JS.>");
+        far.sync();
+        Connection client = resources.connect(node.clientPort(), "A");
+
+        for (String api : List.of("$JS.API.", "$JS.here.API.", "$JS.there.API.")) {
+            client.publish(api + "STREAM.DELETE.S", new byte[0]);
+        }
+
+        assertThat(far.await("RMSG")).isEqualTo("RMSG A $JS.there.API.STREAM.DELETE.S 0");
+    }
+
+    @Test
     void shouldRouteRepliesWithoutInterestInBothDirections() throws Exception {
         ServerSocket port = listen();
         TestNode node = named("near").dialling("far", port.getLocalPort()).start(resources);

@@ -37,6 +37,7 @@ final class TestNode implements AutoCloseable {
         String password = "";
         TlsSettings tls = TlsSettings.OFF;
         boolean rejectsUnknown;
+        String jetStreamDomain;
 
         Settings(String name) {
             this.name = name;
@@ -60,6 +61,11 @@ final class TestNode implements AutoCloseable {
 
         Settings withTls(TlsSettings newTls) {
             tls = newTls;
+            return this;
+        }
+
+        Settings withJetStream(String domain) {
+            jetStreamDomain = domain;
             return this;
         }
 
@@ -88,6 +94,7 @@ final class TestNode implements AutoCloseable {
                 .address("127.0.0.1", 0)
                 .names(settings.name + "-1", settings.name)
                 .threads(2)
+                .jetStream(settings.jetStreamDomain)
                 .authenticator(new Authenticator(users, "", TIMEOUT_MILLIS))
                 .build();
         this.settings = settings;
