@@ -348,7 +348,7 @@ final class MatchCursor {
     /** Returns false if there is no room for all of them. */
     private boolean tryAdd(SequenceRanges stored) {
         for (int i = 0; i < stored.ranges(); i++) {
-            if (matches.rangeCount() >= 2 * RANGES_PREPAID) {
+            if (matches.rangeCount() >= RANGES_PREPAID) {
                 return false;
             }
             matches.addAfterSettled(new Range(stored.first(i), stored.last(i), 0, 0, 0));

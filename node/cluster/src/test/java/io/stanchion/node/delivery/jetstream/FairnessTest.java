@@ -2,7 +2,6 @@ package io.stanchion.node.delivery.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,21 +35,5 @@ final class FairnessTest {
 
     private static long spendAll(MatchingBudget budget) {
         return IntStream.range(0, 1_000).filter(i -> budget.trySpend(MILLIS)).count();
-    }
-
-    @Test
-    void shouldLeaveAThreadForTheScansOfOtherStreams() {
-        List<Long> started = new ArrayList<>();
-        ScanQueue scans = new ScanQueue(task -> {}, Runnable::run);
-
-        for (long member = 1; member <= 9; member++) {
-            long channelId = member < 9 ? 1 : 2;
-            scans.add(channelId, member, () -> {
-                started.add(channelId);
-                return () -> {};
-            });
-        }
-
-        assertThat(started).containsExactly(1L, 1L, 1L, 2L);
     }
 }

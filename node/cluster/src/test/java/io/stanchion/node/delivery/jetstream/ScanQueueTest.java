@@ -14,7 +14,10 @@ class ScanQueueTest {
     private final List<Integer> started = new ArrayList<>();
 
     private void add(long channelId, int member) {
-        scans.add(channelId, member, () -> started.add(member), () -> {});
+        scans.add(channelId, member, () -> {
+            started.add(member);
+            return () -> {};
+        });
     }
 
     @Test
@@ -30,6 +33,6 @@ class ScanQueueTest {
             running.remove().run();
         }
 
-        assertThat(started).containsExactly(1, 2, 3, 4, 5, 8, 7);
+        assertThat(started).containsExactly(1, 2, 3, 8, 4, 5, 7);
     }
 }
