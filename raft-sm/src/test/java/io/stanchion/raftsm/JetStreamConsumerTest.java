@@ -3,7 +3,6 @@ package io.stanchion.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
@@ -12,129 +11,23 @@ import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
-import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.ConsumerLimits;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.JetStreamProgress;
-import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
-import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.raftsm.store.codec.CorruptMessageException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The exact times, counters and statuses of one consumer, with a manual clock. */
-final class JetStreamConsumerTest {
-    private static final long MILLIS = 1_000_000L;
-
-    private final StreamLog log = new StreamLog(new SplittableRandom(1));
-    private final List<String> received = new ArrayList<>();
-    private JetStreamLeader leader = new JetStreamLeader(log, this::receive);
-    private String flowSubject = "";
-
-    /** A message is shown as inbox, stream sequence, deliveries, consumer sequence and pending messages. */
-    private void receive(JetStreamLeader.Sent sent) {
-        Status status = sent.status();
-        flowSubject = status == null || status.reply().isEmpty() ? flowSubject : status.reply();
-        received.add(sent.inbox() + " "
-                + (status != null
-                        ? (status.line() + " " + status.headers().replace("\r\n", " ")).strip()
-                        : sent.sequence() + " x" + sent.deliveries() + " #" + sent.consumerSequence() + " +"
-                                + sent.pending()));
-    }
-
-    private static ConsumerConfig.Builder explicit() {
-        return ConsumerConfig.newBuilder()
-                .setDurableName("C")
-                .setAckPolicy(AckPolicy.ACK_EXPLICIT)
-                .setAckWaitNanos(1_000 * MILLIS);
-    }
-
-    private void createStream(StreamConfig.Retention retention) {
-        leader.apply(StreamLog.command(
-                StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
-    }
-
-    /** The stream has five messages: s.a at 1, 3 and 5, and s.b at 2 and 4. */
-    private void create(ConsumerConfig.Builder config) {
-        createStream(StreamConfig.Retention.LIMITS);
-        publish("s.a", "s.b", "s.a", "s.b", "s.a");
-        put(config);
-    }
-
-    private void put(ConsumerConfig.Builder config) {
-        assertThat(leader.apply(StreamLog.put("C", config)).getConsumer().hasError())
-                .isFalse();
-    }
-
-    private void publish(String... subjects) {
-        leader.follow(log.publish(List.of(subjects)));
-    }
-
-    private void pull(String inbox, PullRequest.Builder pull) {
-        leader.request(
-                "C", ConsumerRequest.newBuilder().setPull(pull.setInbox(ByteString.copyFromUtf8(inbox))), reply -> {});
-    }
-
-    private static PullRequest.Builder batch(int messages) {
-        return PullRequest.newBuilder().setBatch(messages);
-    }
-
-    private void ack(long sequence) {
-        leader.request("C", ConsumerRequest.newBuilder().addAcked(sequence).addAcked(0), reply -> {});
-    }
-
-    private void ack(ConsumerAck.Kind kind, long sequence, long delayMillis) {
-        leader.request(
-                "C",
-                ConsumerRequest.newBuilder()
-                        .addAcks(ConsumerAck.newBuilder()
-                                .setKind(kind)
-                                .setStreamSeq(sequence)
-                                .setDelayNanos(delayMillis * MILLIS)),
-                reply -> {});
-    }
-
-    /** Returns what has arrived since the last call. */
-    private List<String> after(long millis) {
-        leader.runUntilIdle();
-        log.nowNanos += millis * MILLIS;
-        leader.runUntilIdle();
-        List<String> all = List.copyOf(received);
-        received.clear();
-        return all;
-    }
-
-    private void commit() {
-        leader.beginReport().accept(true);
-        leader.runUntilIdle();
-    }
-
-    private void failOver() {
-        log.term++;
-        leader = new JetStreamLeader(log, this::receive);
-    }
-
-    private static String counters(ConsumerInfo info) {
-        return "delivered %d/%d floor %d/%d unacknowledged %d pending %d"
-                .formatted(
-                        info.getDelivered().getConsumerSeq(),
-                        info.getDelivered().getStreamSeq(),
-                        info.getAckFloor().getConsumerSeq(),
-                        info.getAckFloor().getStreamSeq(),
-                        info.getNumAckPending(),
-                        info.getNumPending());
-    }
-
+/** The exact times, counters and statuses of one consumer. */
+final class JetStreamConsumerTest extends JetStreamConsumerFixture {
     @Test
     void shouldStartWithTheLastMessageOfEachSubject() {
         create(explicit()
@@ -259,58 +152,6 @@ final class JetStreamConsumerTest {
         pull("i", batch(1));
 
         assertThat(after(0)).containsExactly("i 1 x1 #1 +4");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldRedeliverAMessageOfTheFormerFilter(boolean isFailingOver) {
-        createStream(StreamConfig.Retention.WORKQUEUE);
-        publish("s.a", "s.a");
-        put(explicit().setFilterSubject("s.a"));
-        pull("i", batch(1));
-        after(0);
-        put(explicit().setFilterSubject("s.b"));
-        after(0);
-        if (isFailingOver) {
-            failOver();
-        }
-
-        pull("i", batch(9));
-
-        assertThat(after(isFailingOver ? 0 : 1_000)).singleElement().asString().startsWith("i 1 x2 ");
-        ack(1);
-        commit();
-        assertThat(log.content().first()).isEqualTo(2);
-    }
-
-    @Test
-    void shouldNotInferThatOlderMessagesOfASubjectWereDelivered() {
-        createStream(StreamConfig.Retention.LIMITS);
-        publish("s.a", "s.b", "s.b", "s.c", "s.c");
-        put(explicit().setDeliverPolicy(DeliverPolicy.DELIVER_LAST_PER_SUBJECT).setFilterSubject("s.*"));
-        pull("i", batch(3));
-        assertThat(after(0)).hasSize(3);
-
-        failOver();
-        ack(5);
-        pull("i", batch(9));
-
-        assertThat(after(0)).map(line -> line.substring(0, 6)).containsExactly("i 1 x2", "i 3 x2");
-    }
-
-    @Test
-    void shouldRemoveAcknowledgedMessagesOfAChangedFilterFromAWorkQueueInSeveralEntries() {
-        createStream(StreamConfig.Retention.WORKQUEUE);
-        publish(IntStream.range(0, 4_000).mapToObj(i -> "s." + i).toArray(String[]::new));
-        put(explicit().setFilterSubject("s.other").setMaxAckPending(-1));
-        put(explicit().setFilterSubject("s.*").setMaxAckPending(-1));
-        pull("i", batch(4_000));
-        after(0);
-
-        leader.request("C", ConsumerRequest.newBuilder().addAcked(1).addAcked(3_999), reply -> {});
-        commit();
-
-        assertThat(log.content().messages()).isZero();
     }
 
     @Test

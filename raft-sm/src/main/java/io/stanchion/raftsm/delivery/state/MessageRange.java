@@ -20,6 +20,6 @@ public record MessageRange(ByteString subject, long first, long last) implements
 
     @Override
     public long matchingBytes() {
-        return SUBJECT_BYTES + subject.size();
+        return (long) SUBJECT_BYTES + subject.size();
     }
 }

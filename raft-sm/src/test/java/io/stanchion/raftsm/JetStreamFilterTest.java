@@ -1,0 +1,66 @@
+package io.stanchion.raftsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
+import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.StreamConfig;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a consumer skips and what it repeats, when its filter changes or its leader fails. */
+final class JetStreamFilterTest extends JetStreamConsumerFixture {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRedeliverAMessageOfTheFormerFilter(boolean isFailingOver) {
+        createStream(StreamConfig.Retention.WORKQUEUE);
+        publish("s.a", "s.a");
+        put(explicit().setFilterSubject("s.a"));
+        pull("i", batch(1));
+        after(0);
+        put(explicit().setFilterSubject("s.b"));
+        after(0);
+        if (isFailingOver) {
+            failOver();
+        }
+
+        pull("i", batch(9));
+
+        assertThat(after(isFailingOver ? 0 : 1_000)).singleElement().asString().startsWith("i 1 x2 ");
+        ack(1);
+        commit();
+        assertThat(log.content().first()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotInferThatOlderMessagesOfASubjectWereDelivered() {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish("s.a", "s.b", "s.b", "s.c", "s.c");
+        put(explicit().setDeliverPolicy(DeliverPolicy.DELIVER_LAST_PER_SUBJECT).setFilterSubject("s.*"));
+        pull("i", batch(3));
+        assertThat(after(0)).hasSize(3);
+
+        failOver();
+        ack(5);
+        pull("i", batch(9));
+
+        assertThat(after(0)).map(line -> line.substring(0, 6)).containsExactly("i 1 x2", "i 3 x2");
+    }
+
+    @Test
+    void shouldRemoveAcknowledgedMessagesOfAChangedFilterFromAWorkQueueInSeveralEntries() {
+        createStream(StreamConfig.Retention.WORKQUEUE);
+        publish(IntStream.range(0, 4_000).mapToObj(i -> "s." + i).toArray(String[]::new));
+        put(explicit().setFilterSubject("s.other").setMaxAckPending(-1));
+        put(explicit().setFilterSubject("s.*").setMaxAckPending(-1));
+        pull("i", batch(4_000));
+        after(0);
+
+        leader.request("C", ConsumerRequest.newBuilder().addAcked(1).addAcked(3_999), reply -> {});
+        commit();
+
+        assertThat(log.content().messages()).isZero();
+    }
+}
