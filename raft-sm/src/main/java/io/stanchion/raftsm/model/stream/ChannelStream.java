@@ -72,7 +72,7 @@ public final class ChannelStream extends Stream {
     public StreamReply publish(
             ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
         enforce(out); // drops the expired message IDs
-        StorageQuota.Room room = streams.quota().room(account(), config(), limits);
+        StorageQuota.Room room = room(limits);
         ChannelPublication publication = new ChannelPublication(
                 this,
                 new ContentEditor(this, streams.work(), Cause.LIMITS, out),

@@ -43,7 +43,6 @@ sealed class Publication permits ChannelPublication {
     private final EffectCollector out;
     private final ByteString records;
     private final StreamRecords record;
-    private final long bytesBefore;
     private final Map<ByteString, LongPredicate> needed = new LinkedHashMap<>();
 
     /** For asking the consumers. It is not taken from the work for the limits. */
@@ -73,7 +72,6 @@ sealed class Publication permits ChannelPublication {
         this.out = out;
         config = stream.config();
         record = new StreamRecords(records);
-        bytesBefore = editor.content().bytes;
     }
 
     /** As {@link #apply}, but stops at the first message that is refused. A mirror keeps the sequences and times of its origin. */
@@ -218,7 +216,7 @@ sealed class Publication permits ChannelPublication {
     }
 
     private boolean isBeyondRoom() {
-        return editor.content().bytes - bytesBefore + size > room.bytes();
+        return editor.content().bytes + size > room.bytes();
     }
 
     /** A message that replaces the oldest one of its subject may use the room of that one. */

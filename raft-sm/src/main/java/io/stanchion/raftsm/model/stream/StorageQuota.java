@@ -28,9 +28,10 @@ final class StorageQuota {
     record Share(Storage storage, long bytes, long reservedBytes, long idBytes) {}
 
     /**
-     * What a publish may add to a stream.
+     * What the limits of the account and of the cluster leave for a stream.
      *
-     * @param idBytes for message IDs, which may take as much space again as the messages
+     * @param bytes the size that the stream may reach
+     * @param idBytes what it may add in message IDs, which may take as much space again as the messages
      * @param error of the limit that is nearest
      */
     record Room(long bytes, long idBytes, ApiError error) {}
@@ -119,36 +120,35 @@ final class StorageQuota {
         long moreBytes = present == null
                 ? Math.max(1, wanted.getMaxBytes())
                 : Math.max(0, wanted.getMaxBytes()) - Math.max(0, present.getMaxBytes());
-        long accountMax = accountMax(own, storage);
-        long clusterMax = clusterMax(limits, storage);
-        boolean fits;
         if (moreBytes <= 0) {
-            // A stream that gives up its reservation keeps its messages. Repeating that must not fill the disk.
-            fits = moreBytes == 0
-                    || wanted.getMaxBytes() > 0
-                    || (totals.of(storage).bytes <= accountMax && cluster.of(storage).bytes <= clusterMax);
+            return null;
         } else if (streamMax >= 0 && wanted.getMaxBytes() > streamMax) {
             return JetStreamError.MAX_STREAM_BYTES_EXCEEDED.toProto();
-        } else {
-            fits = totals.of(storage).mayReserve(moreBytes, accountMax)
-                    && cluster.of(storage).mayReserve(moreBytes, clusterMax);
         }
+        boolean fits = totals.of(storage).mayReserve(moreBytes, accountMax(own, storage))
+                && cluster.of(storage).mayReserve(moreBytes, clusterMax(limits, storage));
         JetStreamError error =
                 storage == Storage.MEMORY ? JetStreamError.INSUFFICIENT_MEMORY : JetStreamError.INSUFFICIENT_STORAGE;
         return fits ? null : error.toProto();
     }
 
-    /** A stream with {@code max_bytes} has reserved its room, and that limit applies instead. */
-    Room room(String account, StreamConfig config, JetStreamLimits limits) {
-        Storage storage = config.getStorage();
+    /**
+     * As in nats-server, the limits apply to the stored bytes of all streams together, so a reservation is no guarantee. If all of
+     * {@code max_bytes} fits, only that limit applies: the full stream can still replace its oldest messages.
+     *
+     * @param share what the totals contain for the stream
+     */
+    Room room(String account, Share share, JetStreamLimits limits) {
+        Storage storage = share.storage;
         Sums ofAccount = totalsOf(account).of(storage);
         Sums ofCluster = cluster.of(storage);
         long accountMax = accountMax(limits.of(account), storage);
         long clusterMax = clusterMax(limits, storage);
         long inAccount = accountMax - ofAccount.bytes;
         long inCluster = clusterMax - ofCluster.bytes;
+        long bytes = share.bytes + Math.min(inAccount, inCluster);
         return new Room(
-                config.getMaxBytes() > 0 ? Long.MAX_VALUE : Math.min(inAccount, inCluster),
+                share.reservedBytes > 0 && share.reservedBytes <= bytes ? UNLIMITED : bytes,
                 Math.min(accountMax - ofAccount.idBytes, clusterMax - ofCluster.idBytes),
                 (inAccount <= inCluster
                                 ? JetStreamError.ACCOUNT_RESOURCES_EXCEEDED

@@ -187,14 +187,17 @@ public sealed class Stream permits ChannelStream {
         ContentEditor editor = edit(Cause.LIMITS, out);
         enforceAge(editor, out);
         boolean wasEmpty = content.messages == 0;
-        StorageQuota.Room room = streams.quota().room(account, config, limits);
-        StreamReply reply = action.apply(new Publication(this, editor, room, records, out));
+        StreamReply reply = action.apply(new Publication(this, editor, room(limits), records, out));
         enforceTotals(editor);
         finish(editor, out);
         if (wasEmpty && expiryNanos() != Long.MAX_VALUE) {
             out.add(new MessageExpiresAt(expiryNanos()));
         }
         return reply;
+    }
+
+    final StorageQuota.Room room(JetStreamLimits limits) {
+        return streams.quota().room(account, Objects.requireNonNull(counted), limits);
     }
 
     public StreamReply purge(PurgeProto request, EffectCollector out) {
@@ -343,7 +346,6 @@ public sealed class Stream permits ChannelStream {
 
     /** Releases everything that this part of the channel holds. */
     void delete() {
-
         streams.index().drop(content.space);
         ids.dropAll();
         streams.quota().replace(account, counted, null);
@@ -365,7 +367,6 @@ public sealed class Stream permits ChannelStream {
 
     /** Drops all messages at once, and returns the new content. */
     StreamContent replaceContent() {
-
         streams.index().drop(content.space);
         content = new StreamContent(
                 streams.index(), StreamContent.emptyRow(streams.newId(), content.last, content.version));

@@ -316,16 +316,30 @@ class StreamTest {
     }
 
     @Test
-    void shouldNotLetAnAccountExceedItsLimitByReservingAgainAndAgain() {
-        limitAccount(AccountLimits.UNLIMITED.toBuilder().setMaxStorage(1_000));
-        List<String> errors = new ArrayList<>();
-        for (String name : List.of("T", "U")) {
-            apply(StreamCommands.create(named(name).setMaxBytes(1_000)));
-            apply(to(name, publish(20, i -> name + ".a")));
-            errors.add(errorOf(update(named(name))));
-        }
+    void shouldApplyTheStorageLimitToStreamsWithAndWithoutAReservationTogether() {
+        limitAccount(AccountLimits.UNLIMITED.toBuilder().setMaxStorage(20 * 43));
+        apply(StreamCommands.create(config()));
+        apply(StreamCommands.create(named("T").setMaxBytes(20 * 43)));
+        assertThat(errorOf(publish(15, i -> "s.a"))).isEmpty();
 
-        assertThat(errors).containsExactly("", "INSUFFICIENT_STORAGE");
+        assertThat(errorOf(to("T", publish(20, i -> "T.a")))).isEqualTo("ACCOUNT_RESOURCES_EXCEEDED");
+
+        assertThat(state.streams().usage(ACCOUNT).getStorage()).isEqualTo(20 * 43);
+    }
+
+    @Test
+    void shouldReplaceTheOldestMessagesOfAFullStreamUntilTheStorageLimitIsLowered() {
+        limitAccount(AccountLimits.UNLIMITED.toBuilder().setMaxStorage(20 * 43));
+        apply(StreamCommands.create(config().setMaxBytes(20 * 43)));
+        assertThat(errorOf(publish(20, i -> "s.a"))).isEmpty();
+        assertThat(errorOf(publish(30, i -> "s.a"))).isEmpty();
+        assertThat(stream().content().messages()).isEqualTo(20);
+
+        limitAccount(AccountLimits.UNLIMITED.toBuilder().setMaxStorage(10 * 43));
+
+        assertThat(errorOf(publish(1, i -> "s.a"))).isEqualTo("ACCOUNT_RESOURCES_EXCEEDED");
+        assertThat(errorOf(update(config().setMaxBytes(10 * 43)))).isEmpty();
+        assertThat(errorOf(publish(1, i -> "s.a"))).isEmpty();
     }
 
     @Test
