@@ -19,6 +19,7 @@ public enum JetStreamError {
     NOT_SUPPORTED(10003, 1, 400, "{} is not supported by this server"),
     NO_PEERS(10005, 0, 400, "no suitable peers for placement"),
     UNKNOWN_PREFERRED_SERVER(10005, 1, 400, "preferred server {} not known"),
+    PLACEMENT_NOT_MATCHED(10005, 2, 400, "no suitable peers for placement, {}"),
     UNAVAILABLE(10008, 0, 503, "JetStream system temporarily unavailable"),
     CLUSTER_REQUIRED(10010, 0, 503, "JetStream clustering support required"),
     INSUFFICIENT_RESOURCES(10023, 0, 503, "insufficient resources"),

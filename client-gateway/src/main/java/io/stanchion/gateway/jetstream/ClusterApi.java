@@ -1,5 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.proto.JetStreamError;
+import java.util.List;
 import io.stanchion.gateway.jetstream.json.AccountInfoJson;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.FlatJson;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterApi {
     record StepDownRequest(@Nullable Preference placement) {}
 
-    record Preference(String preferred) {}
+    record Preference(String preferred, String cluster, List<String> tags) {}
 
     private ClusterApi() {}
 
@@ -42,6 +44,10 @@ final class ClusterApi {
         Preference placement = FlatJson.isJson(call.body())
                 ? Json.read(call.body(), StepDownRequest.class).placement()
                 : null;
+        ApiException.refuseIf(
+                placement != null && !(placement.cluster().isEmpty() && placement.tags().isEmpty()),
+                JetStreamError.NOT_SUPPORTED,
+                "a step-down to a cluster or a tag");
         StepDownQuery.Builder query = StepDownQuery.newBuilder()
                 .setConsumer(call.consumer())
                 .setPreferred(placement == null ? "" : placement.preferred());

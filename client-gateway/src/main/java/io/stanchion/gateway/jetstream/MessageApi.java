@@ -43,7 +43,7 @@ final class MessageApi {
         return Base64.getEncoder().encodeToString(bytes.toByteArray());
     }
 
-    /** The option {@code no_erase} makes no difference: the store frees the bytes of a deleted message later. */
+    /** The store cannot overwrite a message. Most clients leave out {@code no_erase} in a plain delete, so that cannot be refused. */
     static void delete(ApiCall call) throws ApiException {
         ApiException.refuseIf(FlatJson.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
         long sequence = FlatJson.read(call.body()).unsigned("seq");

@@ -71,7 +71,7 @@ final class StreamApi {
     private static StreamRules rules(ApiCall call) {
         JetStreamContext service = call.context().service();
         return new StreamRules(
-                service.settings().get(), 1 + service.cluster().get().getReplicasCount(), call.permissions());
+                service.settings().get(), service.cluster().get(), call.permissions());
     }
 
     private static void advise(ApiCall call, Advisory.Kind kind) {

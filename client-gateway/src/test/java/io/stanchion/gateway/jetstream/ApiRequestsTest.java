@@ -1,5 +1,8 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.proto.jetstream.ReplicaInfo;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import java.util.Collections;
 import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
 import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -79,6 +82,8 @@ class ApiRequestsTest {
             STREAM.PURGE.S      | {'filter':'\\ud800'}                                              | not valid Unicode
             STREAM.MSG.GET.S    | {'seq':1,'batch':2}                                               | batch is not supported
             STREAM.PURGE.S      | {'keep':-1}                                                       | invalid JSON
+            STREAM.LEADER.STEPDOWN.S | {'placement':{'tags':['a']}}                                 | a cluster or a tag is not supported
+            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'sourcing':true}}                    | sourcing is not supported
             CONSUMER.PAUSE.S.C  | {}                                                                | CONSUMER.PAUSE is not supported
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'priority_groups':['a']}}            | priority_groups is not supported
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'pause_until':'2999-01-01T00:00:00Z'}} | pause_until is not supported
@@ -94,6 +99,28 @@ class ApiRequestsTest {
         assertThat(js.calls).isEmpty();
         assertThat(js.service.errors()).isOne();
         assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            3 | {}                              |
+            3 | {'cluster':'east','tags':[]}    |
+            3 | {'cluster':'west'}              | the name of this cluster is
+            3 | {'cluster':'east','tags':['a']} | tags not matched ['a']
+            1 | {'cluster':'west','tags':['a']} |
+            """)
+    void shouldRefuseAPlacementThatTheClusterDoesNotSatisfy(int nodes, String placement, String reason) {
+        js.cluster = ClusterInfo.newBuilder()
+                .setName("east")
+                .addAllReplicas(Collections.nCopies(nodes - 1, ReplicaInfo.getDefaultInstance()))
+                .build();
+
+        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','placement':" + placement + "}");
+
+        assertThat(js.commands).hasSize(reason == null ? 1 : 0);
+        if (reason != null) {
+            assertThat(js.answer()).contains("'err_code':10005", "no suitable peers for placement, " + reason);
+        }
     }
 
     @Test

@@ -52,6 +52,8 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
 
     final List<Recipient> recipients = new ArrayList<>();
 
+    ClusterInfo cluster = ClusterInfo.newBuilder().setLeader("n1").build();
+
     private final Queue<Consumer<ReplyProto>> awaitingLog = new ArrayDeque<>();
     private final Queue<Consumer<LeaderReply>> awaitingLeader = new ArrayDeque<>();
 
@@ -66,7 +68,7 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
                         .setEnabled(true)
                         .setDomain("hub")
                         .build(),
-                () -> ClusterInfo.newBuilder().setLeader("n1").build(),
+                () -> cluster,
                 ExposedChannels.NONE,
                 resources));
         service.start();

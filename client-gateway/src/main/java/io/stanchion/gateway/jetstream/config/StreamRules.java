@@ -1,5 +1,7 @@
 package io.stanchion.gateway.jetstream.config;
 
+import io.stanchion.proto.jetstream.Placement;
+import io.stanchion.proto.jetstream.ClusterInfo;
 import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 
 import io.stanchion.gateway.core.Permissions;
@@ -32,16 +34,13 @@ public final class StreamRules {
     private static final Subject SYSTEM_EVENTS = Subject.of("$SYS.ACCOUNT.>");
 
     private final JetStreamSettings settings;
-    private final int nodes;
+    private final ClusterInfo cluster;
     private final Permissions user;
 
-    /**
-     * @param nodes the number of nodes in the cluster
-     * @param user who asks for the configuration
-     */
-    public StreamRules(JetStreamSettings settings, int nodes, Permissions user) {
+    /** @param user the permissions of the user who asks for the configuration */
+    public StreamRules(JetStreamSettings settings, ClusterInfo cluster, Permissions user) {
         this.settings = settings;
-        this.nodes = nodes;
+        this.cluster = cluster;
         this.user = user;
     }
 
@@ -91,10 +90,25 @@ public final class StreamRules {
         checkPolicies(config);
         completeSubjects(config);
         CopyRules.check(config.build(), user);
-        refuseIf(
-                config.getNumReplicas() > nodes,
-                nodes == 1 ? JetStreamError.REPLICAS_NOT_SUPPORTED : JetStreamError.NO_PEERS);
+        checkPlacement(config.getNumReplicas(), config.getPlacement());
         return config.build();
+    }
+
+    /** Every node stores every stream, and nodes have no tags. As a single nats-server does, a single node accepts any placement. */
+    private void checkPlacement(int replicas, Placement placement) throws ApiException {
+        if (cluster.getReplicasCount() == 0) {
+            refuseIf(replicas > 1, JetStreamError.REPLICAS_NOT_SUPPORTED);
+            return;
+        }
+        refuseIf(replicas > 1 + cluster.getReplicasCount(), JetStreamError.NO_PEERS);
+        refuseIf(
+                !placement.getCluster().isEmpty() && !placement.getCluster().equals(cluster.getName()),
+                JetStreamError.PLACEMENT_NOT_MATCHED,
+                "the name of this cluster is " + GoQuote.quote(cluster.getName()));
+        if (placement.getTagsCount() > 0) {
+            throw new ApiException(
+                    JetStreamError.PLACEMENT_NOT_MATCHED, "tags not matched ['" + placement.getTags(0) + "']");
+        }
     }
 
     private static void completeLimits(StreamConfig.Builder config) throws ApiException {

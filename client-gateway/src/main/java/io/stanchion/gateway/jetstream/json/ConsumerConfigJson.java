@@ -44,7 +44,8 @@ public record ConsumerConfigJson(
         List<String> priorityGroups,
         String priorityPolicy,
         long priorityTimeout,
-        boolean direct) {
+        boolean direct,
+        boolean sourcing) {
     private static final String DELIVER = "DELIVER_";
     private static final String ACK = "ACK_";
     private static final String REPLAY = "REPLAY_";
@@ -96,6 +97,7 @@ public record ConsumerConfigJson(
         refuseIf(!priorityPolicy.isEmpty() && !priorityPolicy.equals("none"), NOT_SUPPORTED, "priority_policy");
         refuseIf(priorityTimeout != 0, NOT_SUPPORTED, "priority_timeout");
         refuseIf(direct, NOT_SUPPORTED, "a direct consumer");
+        refuseIf(sourcing, NOT_SUPPORTED, "sourcing");
     }
 
     public static ConsumerConfigJson of(ConsumerConfig config) {
@@ -133,6 +135,7 @@ public record ConsumerConfigJson(
                 List.of(),
                 "",
                 0,
+                false,
                 false);
     }
 }
