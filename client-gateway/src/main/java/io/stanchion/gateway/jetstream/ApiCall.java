@@ -48,7 +48,7 @@ final class ApiCall {
     /** The body is also kept as a command, and as the bytes of a log entry. */
     private static final int BODY_COPIES = 3;
 
-    /** A command waits for its turn as long as it would wait for a leader. Its client has given up by then. */
+    /** A command waits for its turn as long as it would wait for a leader. Its client has timed out by then. */
     private static final long QUEUED_NANOS_MAX = TimeUnit.SECONDS.toNanos(25);
 
     private final ApiContext context;
@@ -218,11 +218,11 @@ final class ApiCall {
     /** The next step runs only if the log has not refused the command. */
     void append(CommandProto.Builder command, Step<ReplyProto> next) {
         Owner user = Owner.of(service.account(), login.user(), source);
-        Runnable onEnded =
-                () -> service.resources().execute(() -> context.commands().onEnded(user));
+        CommandQueue commands = service.resources().commands();
+        Runnable onEnded = () -> service.resources().execute(() -> commands.onEnded(user));
         CommandProto built = command.setLinkEpoch(linkEpoch).build();
         long queuedNanos = System.nanoTime();
-        context.commands().add(user, () -> {
+        commands.add(user, () -> {
             if (System.nanoTime() - queuedNanos > QUEUED_NANOS_MAX) {
                 onEnded.run();
                 fail(JetStreamError.UNAVAILABLE.toProto());

@@ -10,14 +10,13 @@ record ApiContext(
         Responses responses,
         FencedRefusals refusals,
         Advisories advisories,
-        ApiCounters counters,
-        CommandQueue commands) {
+        ApiCounters counters) {
     ApiContext(
             JetStreamContext service,
             String domain,
             Responses responses,
             FencedRefusals refusals,
             Advisories advisories) {
-        this(service, domain, responses, refusals, advisories, new ApiCounters(), new CommandQueue());
+        this(service, domain, responses, refusals, advisories, new ApiCounters());
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the JetStream services of all accounts on a node share: a thread for JSON, and memory for open requests. Thread-safe. */
+/** What the JetStream services of all accounts on a node share: a thread for JSON, memory for open requests, and slots in the log. Thread-safe. */
 public final class JetStreamResources implements AutoCloseable {
     /** The divisor of the heap size. */
     public static final int HEAP_PART = 32;
@@ -21,6 +21,7 @@ public final class JetStreamResources implements AutoCloseable {
 
     private final Executor worker;
     private final ClientMemory memory;
+    private final CommandQueue commands = new CommandQueue();
     private final Publishers publishers = new Publishers();
     private final StreamTraffic traffic = new StreamTraffic();
 
@@ -56,6 +57,11 @@ public final class JetStreamResources implements AutoCloseable {
 
     public StreamTraffic traffic() {
         return traffic;
+    }
+
+    /** Only for tasks of {@link #execute}. */
+    CommandQueue commands() {
+        return commands;
     }
 
     Publishers publishers() {
