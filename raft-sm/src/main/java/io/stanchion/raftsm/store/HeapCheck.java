@@ -21,15 +21,10 @@ public final class HeapCheck {
     private HeapCheck() {}
 
     /**
-     * The budget that this node sets when it leads: a quarter of its heap by default, and never more than a third.
+     * The budget for a node with this heap: a quarter by default, and never more than a third.
      *
      * @param configuredBytes 0 for the default
      */
-    public static long budgetBytes(long configuredBytes) {
-        return budgetBytes(configuredBytes, HEAP_BYTES);
-    }
-
-    /** As {@link #budgetBytes(long)}, for a node with this heap. */
     public static long budgetBytes(long configuredBytes, long heapBytes) {
         return configuredBytes == 0
                 ? heapBytes / DEFAULT_DIVISOR

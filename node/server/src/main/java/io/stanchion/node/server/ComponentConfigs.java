@@ -116,7 +116,7 @@ final class ComponentConfigs {
                 .setPartitioning(streaming.partitioning())
                 .setReplaceDurable(streaming.replaceDurable())
                 .setAckWaitMillis(streaming.ackWaitMillis())
-                .setMaxMemoryBytes(HeapCheck.budgetBytes(streaming.memoryBytesMax()));
+                .setMaxMemoryBytes(HeapRequirement.budgetBytes(config, HeapCheck.HEAP_BYTES));
         limits.special().forEach(special -> machine.addChannelLimits(limits(special)));
         return LeaderSettings.of(
                         machine.build(),

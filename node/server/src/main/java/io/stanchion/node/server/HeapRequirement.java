@@ -2,10 +2,8 @@ package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.raftsm.store.HeapCheck;
 import java.io.IOException;
@@ -28,9 +26,6 @@ public final class HeapRequirement {
     /** Links to other servers before their login. Afterwards their memory comes out of that for subscriptions. */
     private static final double LINK_LOGINS_PART = 1.0 / LinkContext.LOGIN_PART;
 
-    /** Open requests of JetStream clients, and those that wait for the leader. */
-    private static final double JETSTREAM_PART = 1.0 / JetStreamResources.HEAP_PART + 1.0 / JetStreamNode.CALLS_PART;
-
     /** The rest is for the program and the garbage collector. */
     private static final double USABLE_PART = 0.9;
 
@@ -41,12 +36,12 @@ public final class HeapRequirement {
 
     /** Returns a warning with the size that is needed; empty if a heap of {@code heapBytes}, as the JVM reports it, holds all limits at once. */
     public static Optional<String> warning(NodeConfig config, long heapBytes) {
-        if (isEnough(config, heapBytes, 0)) {
+        if (isEnough(config, heapBytes)) {
             return Optional.empty();
         }
         return Optional.of(
                 "the heap of " + heapBytes / MIB + " MB is too small for clients that reach all memory limits at once;"
-                        + remedy(bytes -> isEnough(config, bytes, 0)));
+                        + remedy(bytes -> isEnough(config, bytes)));
     }
 
     /** Checks {@code max_payload} against the heap of this JVM, see {@link #check(NodeConfig, long)}. */
@@ -62,8 +57,8 @@ public final class HeapRequirement {
     static void check(NodeConfig config, long heapBytes) throws IOException {
         int payloadBytes = config.gateway().limits().payloadMaxBytes();
         LongPredicate isEnough = bytes ->
-                payloadBytes <= bytes / LargeMessageMemory.HEAP_PART && isEnough(config, bytes, LARGE_MESSAGES_PART);
-        if (payloadBytes > ChunkedBuffer.SMALL_BYTES_MAX && !isEnough.test(heapBytes)) {
+                payloadBytes <= bytes / LargeMessageMemory.HEAP_PART && isEnough(config, bytes);
+        if (hasLargeMessages(config) && !isEnough.test(heapBytes)) {
             throw new IOException("the heap of " + heapBytes / MIB + " MB is too small for a max_payload of "
                     + payloadBytes + " bytes; lower max_payload, or" + remedy(isEnough));
         }
@@ -78,15 +73,36 @@ public final class HeapRequirement {
                 + "m, and give the node 1 GB of memory beyond that";
     }
 
-    /** @param otherPart of the heap that is taken besides the limits that every node has */
-    private static boolean isEnough(NodeConfig config, long heapBytes, double otherPart) {
-        StreamingConfig streaming = config.streaming();
+    /**
+     * The value of {@code max_memory} that this node sets when it leads. If the limits do not fit otherwise, those of JetStream come out of the
+     * default. So turning JetStream on needs no larger heap.
+     */
+    static long budgetBytes(NodeConfig config, long heapBytes) {
+        long configured = config.streaming().memoryBytesMax();
+        long usual = HeapCheck.budgetBytes(configured, heapBytes);
+        long least = configured == 0 ? usual - jetStreamBytes(config, heapBytes) : usual;
+        return Math.max(least, Math.min(usual, bytesLeftForBudget(config, heapBytes)));
+    }
+
+    private static boolean isEnough(NodeConfig config, long heapBytes) {
+        return budgetBytes(config, heapBytes) <= bytesLeftForBudget(config, heapBytes);
+    }
+
+    /** The usable heap, less all limits but {@code max_memory}. May be negative. */
+    private static long bytesLeftForBudget(NodeConfig config, long heapBytes) {
         double linksPart = config.links().isOn() ? LINK_LOGINS_PART : 0;
-        double jetStreamPart = config.jetStream().isOn() ? JETSTREAM_PART : 0;
-        double limitBytes = (PROPORTIONAL_PART + linksPart + jetStreamPart + otherPart) * heapBytes
-                + HeapCheck.budgetBytes(streaming.memoryBytesMax(), heapBytes)
-                + streaming.log().parkedBytesMax()
-                + FIXED_BYTES;
-        return limitBytes <= USABLE_PART * heapBytes;
+        double largePart = hasLargeMessages(config) ? LARGE_MESSAGES_PART : 0;
+        return (long) ((USABLE_PART - PROPORTIONAL_PART - linksPart - largePart) * heapBytes)
+                - jetStreamBytes(config, heapBytes)
+                - config.streaming().log().parkedBytesMax()
+                - FIXED_BYTES;
+    }
+
+    private static long jetStreamBytes(NodeConfig config, long heapBytes) {
+        return config.jetStream().isOn() ? (long) (JetStreamNode.HEAP_FRACTION * heapBytes) : 0;
+    }
+
+    private static boolean hasLargeMessages(NodeConfig config) {
+        return config.gateway().limits().payloadMaxBytes() > ChunkedBuffer.SMALL_BYTES_MAX;
     }
 }

@@ -52,12 +52,26 @@ class HeapRequirementTest {
     }
 
     @Test
-    void shouldCountJetStreamBesideLargeMessages() throws Exception {
+    void shouldTakeTheMemoryOfJetStreamFromTheDefaultBudgetOnlyIfTheHeapIsShort() throws Exception {
         NodeConfig both = load("max_payload: 8MB\njetstream: enabled\nstreaming { store: memory }");
 
-        HeapRequirement.check(both, 1536 * MIB * 8 / 9);
-        assertThatThrownBy(() -> HeapRequirement.check(both, 1024 * MIB))
-                .hasMessageContaining("set STANCHION_HEAP to at least 1536m");
+        HeapRequirement.check(both, 1024 * MIB);
+        assertThat(HeapRequirement.budgetBytes(both, 1024 * MIB) / MIB).isEqualTo(201);
+        assertThat(HeapRequirement.budgetBytes(both, 2048 * MIB)).isEqualTo(512 * MIB);
+        assertThat(HeapRequirement.budgetBytes(load("jetstream: enabled\nstreaming { store: memory }"), 1024 * MIB))
+                .isEqualTo(256 * MIB);
+        assertThat(HeapRequirement.budgetBytes(config(""), 256 * MIB)).isEqualTo(64 * MIB);
+        assertThatThrownBy(() -> HeapRequirement.check(both, 512 * MIB))
+                .hasMessageContaining("set STANCHION_HEAP to at least 1024m");
+    }
+
+    @Test
+    void shouldCountJetStreamBesideAConfiguredBudget() throws Exception {
+        String settings = "max_payload: 8MB\njetstream: enabled\nstreaming { store: memory, max_memory: %dMB }";
+        NodeConfig tooMuch = load(settings.formatted(202));
+
+        HeapRequirement.check(load(settings.formatted(201)), 1024 * MIB);
+        assertThatThrownBy(() -> HeapRequirement.check(tooMuch, 1024 * MIB)).hasMessageContaining("is too small");
     }
 
     private NodeConfig withMaxPayload(String size) throws Exception {

@@ -40,7 +40,11 @@ public final class JetStreamNode implements AutoCloseable {
     private static final long POLL_MILLIS = 50;
 
     /** The divisor of the heap size for the requests that wait for the leader. */
-    public static final int CALLS_PART = 32;
+    private static final int CALLS_PART = 32;
+
+    /** The part of the heap for open requests, for those that wait for the leader, and for messages that wait to be republished. */
+    public static final double HEAP_FRACTION =
+            1.0 / JetStreamResources.HEAP_PART + 1.0 / CALLS_PART + 1.0 / Republisher.HEAP_PART;
 
     /** A process makes fewer calls than this per millisecond, so no number is used twice. */
     private static final int CALL_NUMBER_BITS = 20;

@@ -30,7 +30,7 @@ final class Republisher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Republisher.class);
 
     /** The divisor of the heap size for the messages that wait. */
-    private static final int HEAP_PART = 64;
+    static final int HEAP_PART = 64;
 
     /** The heap that a waiting message takes besides its record. */
     private static final int OVERHEAD_BYTES = 128;
