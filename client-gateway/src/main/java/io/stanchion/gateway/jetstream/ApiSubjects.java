@@ -129,16 +129,14 @@ final class ApiSubjects {
             case STREAM_CREATE -> StreamApi.create(call);
             case STREAM_UPDATE -> StreamApi.update(call);
             case STREAM_INFO -> StreamApi.info(call);
-            case STREAM_NAMES -> StreamApi.names(call);
-            case STREAM_LIST -> StreamApi.list(call);
+            case STREAM_NAMES, STREAM_LIST -> ListApi.streams(call);
             case STREAM_DELETE -> StreamApi.delete(call);
             case STREAM_PURGE -> MessageApi.purge(call);
             case MESSAGE_GET -> MessageApi.get(call);
             case MESSAGE_DELETE -> MessageApi.delete(call);
             case CONSUMER_CREATE, DURABLE_CREATE -> ConsumerApi.put(call);
             case CONSUMER_INFO -> ConsumerApi.info(call);
-            case CONSUMER_NAMES -> ConsumerApi.names(call);
-            case CONSUMER_LIST -> ConsumerApi.list(call);
+            case CONSUMER_NAMES, CONSUMER_LIST -> ListApi.consumers(call);
             case CONSUMER_DELETE -> ConsumerApi.delete(call);
             case STREAM_SNAPSHOT, STREAM_RESTORE -> throw new ApiException(JetStreamError.NOT_SUPPORTED_IN_CLUSTER);
             case STREAM_PEER_REMOVE, META_STEP_DOWN, SERVER_REMOVE ->

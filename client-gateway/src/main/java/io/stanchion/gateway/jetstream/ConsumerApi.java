@@ -36,8 +36,6 @@ final class ConsumerApi {
 
     record PutRequest(String streamName, @Nullable ConsumerConfigJson config, String action, boolean pedantic) {}
 
-    record Consumers(@JsonInclude List<?> consumers) {}
-
     private ConsumerApi() {}
 
     static void put(ApiCall call) throws ApiException {
@@ -141,30 +139,6 @@ final class ConsumerApi {
         call.query(
                 Query.newBuilder().setConsumerInfo(query),
                 reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster())));
-    }
-
-    static void names(ApiCall call) throws ApiException {
-        list(call, ListQuery.newBuilder().setLimit(Paging.NAMES_MAX).setNamesOnly(true), QueryReply::getNamesList);
-    }
-
-    static void list(ApiCall call) throws ApiException {
-        list(
-                call,
-                ListQuery.newBuilder().setLimit(Paging.INFOS_MAX),
-                reply -> reply.getConsumersList().stream()
-                        .map(info -> ConsumerInfoJson.of(info, reply.getCluster()))
-                        .toList());
-    }
-
-    private static void list(ApiCall call, ListQuery.Builder query, Function<QueryReply, List<?>> entriesOf)
-            throws ApiException {
-        query.setOffset(Paging.offsetOf(call.options()));
-        call.query(Query.newBuilder().setConsumers(query), reply -> {
-            List<?> entries = entriesOf.apply(reply);
-            call.respond(
-                    Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), entries.size()),
-                    new Consumers(entries));
-        });
     }
 
     static void delete(ApiCall call) throws ApiException {

@@ -4,7 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.jetstream.publish.Publishers;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,7 +23,7 @@ public final class JetStreamResources implements AutoCloseable {
     private final ClientMemory memory;
     private final CommandQueue commands = new CommandQueue();
     private final Publishers publishers = new Publishers();
-    private final StreamTraffic traffic = new StreamTraffic();
+    private final MessageCounters traffic = new MessageCounters();
 
     public JetStreamResources() {
         this(
@@ -55,7 +55,7 @@ public final class JetStreamResources implements AutoCloseable {
         return memory.takenBytes();
     }
 
-    public StreamTraffic traffic() {
+    public MessageCounters traffic() {
         return traffic;
     }
 

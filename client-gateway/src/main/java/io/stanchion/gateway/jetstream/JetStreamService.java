@@ -59,7 +59,7 @@ public final class JetStreamService implements AutoCloseable {
                 context.channelAccess());
     }
 
-    /** Tells the clients of an account without JetStream so, until the result is closed. */
+    /** Answers the requests in an account without JetStream with an error, until the result is closed. */
     public static Interest refuse(Router router) {
         return router.subscribe(
                 ApiSubjects.patternOf(ApiSubjects.PREFIX),

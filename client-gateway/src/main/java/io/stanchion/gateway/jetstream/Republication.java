@@ -32,13 +32,11 @@ public final class Republication {
     private static final String LAST_SEQUENCE = "Nats-Last-Sequence: ";
 
     private final JetStreamContext context;
-
     private final StreamConfig config;
     private final Transform transform;
 
     Republication(JetStreamContext context, StreamConfig config) {
         this.context = context;
-
         this.config = config;
         transform = Transform.of(
                 config.getRepublish().getSrc(), config.getRepublish().getDest());

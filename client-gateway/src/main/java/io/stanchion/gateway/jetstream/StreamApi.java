@@ -29,8 +29,6 @@ import java.util.function.Function;
 final class StreamApi {
     record Created(boolean didCreate) {}
 
-    record Streams(@JsonInclude List<?> streams) {}
-
     private StreamApi() {}
 
     static void create(ApiCall call) throws ApiException {
@@ -120,32 +118,6 @@ final class StreamApi {
                             query.getLimit(),
                             info.getState().getSubjectsCount()),
                     StreamInfoJson.of(info, reply.getCluster(), call.context().domain()));
-        });
-    }
-
-    static void names(ApiCall call) throws ApiException {
-        list(call, ListQuery.newBuilder().setLimit(Paging.NAMES_MAX).setNamesOnly(true), QueryReply::getNamesList);
-    }
-
-    static void list(ApiCall call) throws ApiException {
-        list(
-                call,
-                ListQuery.newBuilder().setLimit(Paging.INFOS_MAX),
-                reply -> reply.getStreamsList().stream()
-                        .map(info -> StreamInfoJson.of(
-                                info, reply.getCluster(), call.context().domain()))
-                        .toList());
-    }
-
-    private static void list(ApiCall call, ListQuery.Builder query, Function<QueryReply, List<?>> entriesOf)
-            throws ApiException {
-        FlatJson options = call.options();
-        query.setSubject(Names.filterOf(options, "subject")).setOffset(Paging.offsetOf(options));
-        call.query(Query.newBuilder().setStreams(query), reply -> {
-            List<?> entries = entriesOf.apply(reply);
-            call.respond(
-                    Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), entries.size()),
-                    new Streams(entries));
         });
     }
 }

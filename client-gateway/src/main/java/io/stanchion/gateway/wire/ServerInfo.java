@@ -51,34 +51,17 @@ public record ServerInfo(
     public record BoundAccount(String account, boolean system) {}
 
     public ServerInfo withConnectUrls(List<String> urls) {
-        return new ServerInfo(
-                serverId,
-                serverName,
-                version,
-                host,
-                port,
-                payloadMaxBytes,
-                cluster,
-                List.copyOf(urls),
-                lameDuck,
-                requirements,
-                jetStreamDomain);
+        return with(List.copyOf(urls), lameDuck);
     }
 
     /** A copy for a server that is about to stop. */
     public ServerInfo asLameDuck() {
+        return with(connectUrls, true);
+    }
+
+    private ServerInfo with(List<String> urls, boolean isLameDuck) {
         return new ServerInfo(
-                serverId,
-                serverName,
-                version,
-                host,
-                port,
-                payloadMaxBytes,
-                cluster,
-                connectUrls,
-                true,
-                requirements,
-                jetStreamDomain);
+                serverId, serverName, version, host, port, payloadMaxBytes, cluster, urls, isLameDuck, requirements, jetStreamDomain);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.connection;
 
+import io.stanchion.gateway.core.FixedStreamingGuard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
@@ -26,47 +27,7 @@ class StreamingPrivacyTest {
 
     @BeforeEach
     void serve() {
-        router.guardWith(new StreamingGuard() {
-            @Override
-            public List<Subject> requests() {
-                return List.of(Subject.of("_STAN.pub.>"));
-            }
-
-            @Override
-            public boolean isRequest(Subject subject) {
-                return subject.startsWith(Subject.of("_STAN.pub."));
-            }
-
-            @Override
-            public boolean isAck(Subject subject) {
-                return false;
-            }
-
-            @Override
-            public boolean hasSession(Login login, String inboxPrefix) {
-                return false;
-            }
-
-            @Override
-            public boolean mayPublish(Permissions user, String channel) {
-                return user.areAll();
-            }
-
-            @Override
-            public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
-                return user.areAll();
-            }
-
-            @Override
-            public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
-                return !recipient.channel().equals("revoked");
-            }
-
-            @Override
-            public Subject exclusiveSubject() {
-                return Subject.of("_STAN.discover.test");
-            }
-        });
+        router.guardWith(new FixedStreamingGuard(List.of(Subject.of("_STAN.pub.>")), Subject.of("_STAN.discover.test")));
     }
 
     private static Login login(String user) {

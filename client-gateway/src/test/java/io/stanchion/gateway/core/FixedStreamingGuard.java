@@ -4,7 +4,7 @@ import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.List;
 
-/** A streaming service with these requests, without sessions, that permits every delivery. */
+/** A streaming service with these requests, without sessions, that permits all deliveries but those of the channel "revoked". */
 public record FixedStreamingGuard(List<Subject> requests, Subject exclusiveSubject) implements StreamingGuard {
     public FixedStreamingGuard(List<Subject> requests) {
         this(requests, null);
@@ -27,16 +27,16 @@ public record FixedStreamingGuard(List<Subject> requests, Subject exclusiveSubje
 
     @Override
     public boolean mayPublish(Permissions user, String channel) {
-        return user.areAll();
+        return NONE.mayPublish(user, channel);
     }
 
     @Override
     public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
-        return user.areAll();
+        return NONE.maySubscribe(user, channel, queueGroup);
     }
 
     @Override
     public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
-        return true;
+        return !recipient.channel().equals("revoked");
     }
 }

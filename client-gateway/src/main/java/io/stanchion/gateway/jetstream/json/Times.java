@@ -23,7 +23,7 @@ public final class Times {
         return Instant.now().toString();
     }
 
-    /** A time before 1970 or after 2262 counts as the nearest one that a message can have. */
+    /** A time before 1970 or after 2262 is clamped to that range, which timestamps of messages have. */
     public static long parse(String field, String text) throws ApiException {
         try {
             Instant time = OffsetDateTime.parse(text).toInstant();

@@ -5,7 +5,7 @@ import io.stanchion.gateway.jetstream.config.ChannelAccess;
 import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.gateway.service.StreamLog;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 
 /**
  * What the streams of one account need to store messages.
@@ -20,5 +20,5 @@ public record PublishContext(
         FencedRefusals refusals,
         Responses responses,
         Publishers publishers,
-        StreamTraffic traffic,
+        MessageCounters traffic,
         ChannelAccess channelAccess) {}

@@ -256,7 +256,7 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
         calls.removeIf(isOver);
     }
 
-    /** Whether all acks are committed, and all queries answered. A pull may wait for ever. */
+    /** Whether all acks are committed, and all queries answered. A pull may wait indefinitely. */
     public synchronized boolean hasOnlyPulls() {
         return Stream.of(refused, unsent, sent.values())
                 .flatMap(Collection::stream)

@@ -67,7 +67,7 @@ final class ReadQueue implements AutoCloseable {
         }
     }
 
-    /** The gateway has given up on them. */
+    /** These calls have timed out at their gateway. */
     private static void dropExpired(Deque<ReceivedCall> calls, long nowNanos) {
         while (!calls.isEmpty() && nowNanos - calls.element().sinceNanos() > PendingCall.WAIT_NANOS) {
             calls.remove();

@@ -1,7 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.service.LatencyHistogram;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.config.Program;
@@ -20,7 +20,7 @@ record NodeHealth(
     public NodeInfo get() {
         String notReady = healthCheck.notReadyReason();
         StanCounters counted = clients.counters();
-        StreamTraffic streams = clients.adminParts().streams().view().traffic();
+        MessageCounters streams = clients.adminParts().streams().view().traffic();
         NodeInfo.Builder info = NodeInfo.newBuilder()
                 .setNodeId(local.raft().nodeId())
                 .setReached(true)

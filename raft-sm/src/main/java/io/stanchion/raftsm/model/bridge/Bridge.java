@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * channel is created, and otherwise a stream. Owned by the apply thread.
  */
 public record Bridge(MachineState state) {
-    /** The search for a channel within the subjects of a new stream ends after this many comparisons, so that it cannot hold up apply. */
+    /** The search for a channel within the subjects of a new stream ends after this many comparisons, so that it cannot block apply. */
     private static final int COMPARISONS_MAX = 1_000_000;
 
     private Exposure exposure() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The rows of all streams that are not kept on the heap. A read passes a bounded cache of decoded rows, the changes since the last drain, the
  * changes that the store may still be writing, and then the store. Its result depends on none of these layers, so it is the same on all replicas.
  *
- * <p>Owned by the apply thread, or by a reader that holds up apply. A {@link #readView} is owned by its reader.
+ * <p>Owned by the apply thread, or by a reader that blocks apply. A {@link #readView} is owned by its reader.
  */
 public final class Index {
     private static final long CACHE_BYTES_MAX = 8 << 20;

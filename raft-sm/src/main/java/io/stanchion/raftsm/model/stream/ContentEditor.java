@@ -36,7 +36,7 @@ final class ContentEditor {
     /** The rows that this command has used. Saves computing their keys, which may need hashes. */
     private final Map<ByteString, SubjectRow> subjects = new LinkedHashMap<>();
 
-    /** The last subject that was looked up in vain. A publish asks for its subject several times. */
+    /** The last subject whose lookup has found no row. A publish asks for its subject several times. */
     private @Nullable ByteString absent;
 
     private final List<MessageSet> stored = new ArrayList<>();

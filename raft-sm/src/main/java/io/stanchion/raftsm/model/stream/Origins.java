@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The mirror or the sources of one stream. The leader reads the messages of a {@link CopyStep}, and one command stores them and moves the
- * position. A command for another version has no effect, so each message is copied once, whoever leads. Owned by the apply thread.
+ * position. A command for another version has no effect, so each message is copied once, also across leader changes. Owned by the apply thread.
  */
 public final class Origins {
     /** In a mirror, each message may be a run of its own. */

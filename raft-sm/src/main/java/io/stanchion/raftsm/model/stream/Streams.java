@@ -279,7 +279,7 @@ public final class Streams {
         return true;
     }
 
-    /** Begins with another stream each time, and has work of its own. So neither a stream nor a command that always has work holds up the others. */
+    /** Begins with another stream each time, and has its own work budget. So no busy stream or command can starve the other streams. */
     private boolean enforceInTurns(EffectCollector out) {
         List<Stream> beyond = new ArrayList<>();
         for (Stream stream : byId.values()) {

@@ -3,7 +3,7 @@ package io.stanchion.raftsm.model.stream;
 import com.google.protobuf.ByteString;
 
 /**
- * Limits how much one entry, or one step of a reader, does in the index, so that neither holds up apply for long. It counts rows and messages,
+ * Limits how much one entry, or one step of a reader, does in the index, so that neither blocks apply for long. It counts rows and messages,
  * never cache misses or time, so all replicas stop at the same point.
  */
 public final class Work {
@@ -37,7 +37,7 @@ public final class Work {
         return new Work(ENTRY_ROWS * ROW);
     }
 
-    /** For a reader that holds up apply. */
+    /** For a reader that blocks apply. */
     public static Work step() {
         return new Work(STEP_ROWS * ROW);
     }

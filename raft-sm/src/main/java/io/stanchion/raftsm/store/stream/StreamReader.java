@@ -263,7 +263,7 @@ public final class StreamReader {
 
     // Queries of the caller. The results are null if there is no such stream.
 
-    /** Runs a query between two entries. It holds up apply, so its {@link Work} must be bounded. */
+    /** Runs a query between two entries. It blocks apply, so its {@link Work} must be bounded. */
     public <T> @Nullable T read(long id, Function<StreamContent, T> query) {
         return query(() -> state.streams().byId(id), stream -> query.apply(stream.content()));
     }

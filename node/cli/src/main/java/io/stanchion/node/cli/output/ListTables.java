@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 
 /** The lists of {@code stanchion channels}, {@code durables} and {@code clients} as tables. */
 public final class ListTables {
-    private static final String NONE = "-";
     private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB"};
 
     private ListTables() {}
@@ -23,18 +22,16 @@ public final class ListTables {
             out.println("there are no channels yet");
             return;
         }
-        Table table = new Table("CHANNEL", ":MESSAGES", ":SIZE", ":FIRST", ":LAST", ":LAST MESSAGE", ":SUBSCRIPTIONS");
+        Table table = Cells.storageTable("CHANNEL", ":SUBSCRIPTIONS");
         for (ChannelInfo channel : reply.getChannelsList()) {
             int offline = channel.getSubscriptions() - channel.getOnline();
             table.add(
                     channel.getName(),
                     channel.getMessages(),
                     size(channel.getBytes()),
-                    channel.getFirstSequence() == 0 ? NONE : channel.getFirstSequence(),
-                    channel.getLastSequence() == 0 ? NONE : channel.getLastSequence(),
-                    channel.hasLastMessageMillis()
-                            ? HumanFormat.duration(channel.getLastMessageMillis()) + " ago"
-                            : NONE,
+                    Cells.sequence(channel.getFirstSequence()),
+                    Cells.sequence(channel.getLastSequence()),
+                    Cells.ago(channel.hasLastMessageMillis(), channel.getLastMessageMillis()),
                     channel.getOnline() + (offline == 0 ? "" : " + " + offline + " offline"));
         }
         table.print(out);
@@ -46,24 +43,15 @@ public final class ListTables {
             out.println("no subscriptions or durables");
             return;
         }
-        Table table = new Table(
-                "CHANNEL",
-                "DURABLE",
-                ":LAG",
-                ":OLDEST",
-                ":UNACKED",
-                ":NO ACK FOR",
-                ":REDELIVERED",
-                ":EXHAUSTED",
-                "CLIENTS");
+        Table table = Cells.progressTable("CHANNEL", "DURABLE");
         for (ConsumerInfo consumer : reply.getConsumersList()) {
             table.add(
                     consumer.getChannel(),
                     name(consumer),
                     consumer.getLag(),
-                    consumer.getLag() == 0 ? NONE : HumanFormat.duration(consumer.getLagMillis()),
+                    Cells.duration(consumer.getLag() != 0, consumer.getLagMillis()),
                     consumer.getUnacknowledged() + "/" + window(consumer),
-                    consumer.getUnacknowledged() == 0 ? NONE : HumanFormat.duration(consumer.getUnacknowledgedMillis()),
+                    Cells.duration(consumer.getUnacknowledged() != 0, consumer.getUnacknowledgedMillis()),
                     consumer.getRedelivered(),
                     consumer.getExhausted(),
                     clients(consumer.getMembersList()));
@@ -76,7 +64,7 @@ public final class ListTables {
     private static String name(ConsumerInfo consumer) {
         boolean isNamed = !consumer.getDurableName().isEmpty()
                 || !consumer.getQueueGroup().isEmpty();
-        return isNamed ? HumanFormat.nameOf(consumer) : NONE;
+        return isNamed ? HumanFormat.nameOf(consumer) : Cells.NONE;
     }
 
     private static long window(ConsumerInfo consumer) {

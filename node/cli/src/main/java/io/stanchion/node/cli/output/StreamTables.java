@@ -11,7 +11,6 @@ import java.util.List;
 
 /** The lists of {@code stanchion streams} and {@code consumers} as tables. */
 public final class StreamTables {
-    private static final String NONE = "-";
 
     private StreamTables() {}
 
@@ -28,13 +27,7 @@ public final class StreamTables {
     }
 
     private static void printTable(List<StreamSummary> streams, PrintWriter out) {
-        Table table = new Table(
-                "STREAM",
-                ":MESSAGES",
-                ":SIZE",
-                ":FIRST",
-                ":LAST",
-                ":LAST MESSAGE",
+        Table table = Cells.storageTable("STREAM",
                 ":CONSUMERS",
                 "RETENTION",
                 "SUBJECTS");
@@ -43,9 +36,9 @@ public final class StreamTables {
                     StoredStream.qualifiedName(stream.getAccount(), stream.getName()),
                     stream.getMessages(),
                     ListTables.size(stream.getBytes()),
-                    stream.getFirstSequence() == 0 ? NONE : stream.getFirstSequence(),
-                    stream.getLastSequence() == 0 ? NONE : stream.getLastSequence(),
-                    stream.hasLastMessageMillis() ? HumanFormat.duration(stream.getLastMessageMillis()) + " ago" : NONE,
+                    Cells.sequence(stream.getFirstSequence()),
+                    Cells.sequence(stream.getLastSequence()),
+                    Cells.ago(stream.hasLastMessageMillis(), stream.getLastMessageMillis()),
                     stream.getConsumers(),
                     stream.getRetention(),
                     subjects(stream.getSubjectsList()));
@@ -58,26 +51,17 @@ public final class StreamTables {
             out.println("no consumers of JetStream; \"stanchion durables\" lists those of channels");
             return;
         }
-        Table table = new Table(
-                "STREAM",
-                "CONSUMER",
-                ":LAG",
-                ":OLDEST",
-                ":UNACKED",
-                ":NO ACK FOR",
-                ":REDELIVERED",
-                ":EXHAUSTED",
-                "CLIENTS",
+        Table table = Cells.progressTable("STREAM", "CONSUMER",
                 "FILTER");
         for (StreamConsumerSummary consumer : reply.getStreamConsumersList()) {
             table.add(
                     StoredStream.qualifiedName(consumer.getAccount(), consumer.getStream()),
                     consumer.getName(),
                     consumer.getLag(),
-                    consumer.getLagMillis() == 0 ? NONE : HumanFormat.duration(consumer.getLagMillis()),
+                    Cells.duration(consumer.getLagMillis() != 0, consumer.getLagMillis()),
                     consumer.getUnacknowledged()
                             + (consumer.getMaxAckPending() == 0 ? "" : "/" + consumer.getMaxAckPending()),
-                    consumer.getUnacknowledged() == 0 ? NONE : HumanFormat.duration(consumer.getUnacknowledgedMillis()),
+                    Cells.duration(consumer.getUnacknowledged() != 0, consumer.getUnacknowledgedMillis()),
                     consumer.getRedelivered(),
                     consumer.getExhausted(),
                     clients(consumer),
@@ -97,6 +81,6 @@ public final class StreamTables {
     }
 
     private static String subjects(List<String> subjects) {
-        return subjects.isEmpty() ? NONE : String.join(" ", subjects);
+        return subjects.isEmpty() ? Cells.NONE : String.join(" ", subjects);
     }
 }

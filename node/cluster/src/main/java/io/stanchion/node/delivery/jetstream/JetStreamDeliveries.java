@@ -239,7 +239,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
 
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
-        ports.traffic().onDelivered(message.size());
+        ports.traffic().onDelivered(1, message.size());
         outboxOf(member).add(destination, message);
     }
 

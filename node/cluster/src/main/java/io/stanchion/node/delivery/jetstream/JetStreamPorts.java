@@ -1,7 +1,7 @@
 package io.stanchion.node.delivery.jetstream;
 
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.raftsm.store.stream.StreamReader;
 import java.util.function.BiConsumer;
@@ -18,4 +18,4 @@ public record JetStreamPorts(
         Function<String, Router> routers,
         StreamReader streams,
         BiConsumer<String, Advisory> advisories,
-        StreamTraffic traffic) {}
+        MessageCounters traffic) {}

@@ -77,7 +77,7 @@ public final class JetStreamBlock {
     /** nats-server keeps its files in the subdirectory {@code jetstream}, which stays untouched. */
     private static final String SUBDIRECTORY = "stanchion";
 
-    /** The replicated settings use 0 for no limit, so a limit of 0 becomes one that no message fits. */
+    /** The replicated settings use 0 for no limit, so a limit of 0 is stored as a size that no message fits. */
     private static final long NO_ROOM = 1;
 
     private JetStreamBlock() {}

@@ -1,7 +1,7 @@
 package io.stanchion.node.admin.stream;
 
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -47,5 +47,5 @@ public interface JetStreamView {
 
     LeaderCalls leader();
 
-    StreamTraffic traffic();
+    MessageCounters traffic();
 }

@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
  * subject, because everybody who reaches the monitoring port can read them.
  */
 public final class StreamConsumerDiagnosis {
-    /** A message that was redelivered this often is probably one that the client cannot process. */
+    /** If a message was redelivered this often, the client probably cannot process it. */
     private static final int REDELIVERIES_MANY = 3;
 
     /** A client that has neither received nor acknowledged anything for this time is not merely between two messages. */

@@ -1,7 +1,7 @@
 package io.stanchion.node.monitor.metrics;
 
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.admin.stream.JetStreamView;
 import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.stream.StoredStream;
@@ -135,22 +135,22 @@ final class StreamMetrics {
     }
 
     private void collectTraffic() {
-        List<Labelled<StreamTraffic>> traffic =
+        List<Labelled<MessageCounters>> traffic =
                 List.of(new Labelled<>(Labels.EMPTY, inventory.view().traffic()));
         families.counter(
                 "stanchion_jetstream_published_messages",
                 "Messages published through this node",
                 traffic,
-                StreamTraffic::messagesIn);
+                MessageCounters::messagesIn);
         families.counter(
-                "stanchion_jetstream_published_bytes", "Bytes of these messages", traffic, StreamTraffic::bytesIn);
+                "stanchion_jetstream_published_bytes", "Bytes of these messages", traffic, MessageCounters::bytesIn);
         families.counter(
                 "stanchion_jetstream_delivered_messages",
                 "Messages delivered by this node while it led",
                 traffic,
-                StreamTraffic::messagesOut);
+                MessageCounters::messagesOut);
         families.counter(
-                "stanchion_jetstream_delivered_bytes", "Bytes of these messages", traffic, StreamTraffic::bytesOut);
+                "stanchion_jetstream_delivered_bytes", "Bytes of these messages", traffic, MessageCounters::bytesOut);
         families.add(new LatencyCollector(
                         "stanchion_jetstream_publish_seconds",
                         "From the arrival of a publish at this node until it is stored",

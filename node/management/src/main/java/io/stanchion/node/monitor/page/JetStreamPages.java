@@ -210,7 +210,7 @@ public final class JetStreamPages {
                 .toList();
     }
 
-    /** None without a leader: the rest of the page is still of use then. */
+    /** Empty without a leader, so that the rest of the page is still shown. */
     private List<StreamConsumer> consumersOf(List<StoredStream> streams) {
         try {
             return node.leader().isEmpty() ? List.of() : inventory.consumers(streams);

@@ -2,7 +2,7 @@ package io.stanchion.node.admin.stream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -144,8 +144,8 @@ public final class StoredStreams implements JetStreamView {
     }
 
     @Override
-    public StreamTraffic traffic() {
-        return new StreamTraffic();
+    public MessageCounters traffic() {
+        return new MessageCounters();
     }
 
     private LeaderReply answer(LeaderRequest request) {

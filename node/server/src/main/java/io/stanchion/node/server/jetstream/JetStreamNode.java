@@ -6,7 +6,7 @@ import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.calls.CallForwarder;
 import io.stanchion.node.calls.CallServer;
 import io.stanchion.node.config.JetStreamConfig;
@@ -259,7 +259,7 @@ public final class JetStreamNode implements AutoCloseable {
         return configured.domain();
     }
 
-    public StreamTraffic traffic() {
+    public MessageCounters traffic() {
         return resources.traffic();
     }
 

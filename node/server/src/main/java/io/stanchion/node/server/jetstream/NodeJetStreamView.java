@@ -1,7 +1,7 @@
 package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.admin.stream.JetStreamView;
 import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.stream.StoredStream;
@@ -122,7 +122,7 @@ public record NodeJetStreamView(
     }
 
     @Override
-    public StreamTraffic traffic() {
-        return node == null ? new StreamTraffic() : node.traffic();
+    public MessageCounters traffic() {
+        return node == null ? new MessageCounters() : node.traffic();
     }
 }

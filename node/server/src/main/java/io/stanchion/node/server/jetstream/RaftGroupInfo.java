@@ -127,7 +127,7 @@ final class RaftGroupInfo {
             parts.group().transfer(transferee.get());
             return null;
         } catch (IOException e) {
-            log.info("a JetStream client has asked in vain for another leader: {}", e.getMessage());
+            log.info("the leadership transfer that a JetStream client has requested has failed: {}", e.getMessage());
             return JetStreamError.UNAVAILABLE.toProto();
         }
     }

@@ -2,46 +2,46 @@ package io.stanchion.gateway.service;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** The messages of JetStream that were published to this node and delivered by it. A refused publish counts; so does a redelivery. Thread-safe. */
-public final class StreamTraffic {
+/** The messages of one protocol that were published to this node and delivered by it. A refused publish counts; so does a redelivery. Thread-safe. */
+public class MessageCounters {
     private final LongAdder messagesIn = new LongAdder();
     private final LongAdder bytesIn = new LongAdder();
     private final LongAdder messagesOut = new LongAdder();
     private final LongAdder bytesOut = new LongAdder();
     private final LatencyHistogram publishLatency = new LatencyHistogram();
 
-    public void onPublish(int bytes) {
+    public final void onPublish(int bytes) {
         messagesIn.increment();
         bytesIn.add(bytes);
     }
 
-    public void onStored(long nanosSinceArrival) {
+    public final void onStored(long nanosSinceArrival) {
         publishLatency.add(nanosSinceArrival);
     }
 
-    public void onDelivered(int bytes) {
-        messagesOut.increment();
+    public final void onDelivered(int messages, long bytes) {
+        messagesOut.add(messages);
         bytesOut.add(bytes);
     }
 
-    public long messagesIn() {
+    public final long messagesIn() {
         return messagesIn.sum();
     }
 
-    public long bytesIn() {
+    public final long bytesIn() {
         return bytesIn.sum();
     }
 
-    public long messagesOut() {
+    public final long messagesOut() {
         return messagesOut.sum();
     }
 
-    public long bytesOut() {
+    public final long bytesOut() {
         return bytesOut.sum();
     }
 
     /** The time from the arrival of a publish until it is stored. */
-    public LatencyHistogram publishLatency() {
+    public final LatencyHistogram publishLatency() {
         return publishLatency;
     }
 }
