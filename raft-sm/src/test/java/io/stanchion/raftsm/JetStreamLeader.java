@@ -139,7 +139,7 @@ final class JetStreamLeader implements JetStreamSink {
         } else if (effect instanceof Effect.JetStreamMemberChanged changed) {
             consumers.onMember(changed.consumer(), changed.member(), changed.isCreated());
         } else if (effect instanceof Effect.JetStreamMemberLeft left) {
-            consumers.onMemberLeft(left.member());
+            consumers.onMemberLeft(left.member(), left.isMoved());
         } else if (effect instanceof Effect.StreamMessagesChanged changed) {
             consumers.onStreamChanged(changed.change());
         } else if (effect instanceof Effect.TrimUnfinished) {

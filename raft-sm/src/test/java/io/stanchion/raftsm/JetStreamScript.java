@@ -115,7 +115,7 @@ final class JetStreamScript implements JetStreamSink {
         } else if (effect instanceof Effect.JetStreamMemberChanged changed) {
             consumers.onMember(changed.consumer(), changed.member(), changed.isCreated());
         } else if (effect instanceof Effect.JetStreamMemberLeft left) {
-            consumers.onMemberLeft(left.member());
+            consumers.onMemberLeft(left.member(), left.isMoved());
         } else if (effect instanceof Effect.StreamMessagesChanged changed) {
             consumers.onStreamChanged(changed.change());
         }

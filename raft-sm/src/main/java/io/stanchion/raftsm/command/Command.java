@@ -46,6 +46,7 @@ public sealed interface Command
                 ImportMessages,
                 ImportDurable,
                 PutConsumer,
+                MoveConsumer,
                 DeleteConsumer {
 
     /**

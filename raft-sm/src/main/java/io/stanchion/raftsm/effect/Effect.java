@@ -58,8 +58,12 @@ public sealed interface Effect {
     record JetStreamMemberChanged(ConsumerState consumer, JetStreamMemberState member, boolean isCreated)
             implements Effect {}
 
-    /** A JetStream consumer was deleted, alone or with its stream. */
-    record JetStreamMemberLeft(long member) implements Effect {}
+    /**
+     * A JetStream consumer was deleted, alone or with its stream.
+     *
+     * @param isMoved whether a member with the same name and another position replaces it
+     */
+    record JetStreamMemberLeft(long member, boolean isMoved) implements Effect {}
 
     /** A stream with JetStream consumers has stored or removed messages. */
     record StreamMessagesChanged(StreamChange change) implements Effect {}

@@ -45,7 +45,9 @@ public final class ConsumerSeek {
         List<Long> formerMembers =
                 former.members().stream().map(Subscription::id).toList();
         JetStreamMember shared = former.jetStreamMember();
-        JetStreamMembers.leave(former, out);
+        if (shared != null) {
+            JetStreamMembers.removeForMove(shared, out);
+        }
         state.subscriptions().remove(former);
         channel.add(moved);
         state.subscriptions().put(moved);

@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import java.util.stream.Stream;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -156,6 +157,41 @@ class JetStreamAdminIT {
         js.streamInfo().fails(404, 10059);
     }
 
+    private List<String> peeked(String... options) {
+        String[] words = Stream.concat(Stream.of("peek", "S"), Stream.of(options)).toArray(String[]::new);
+        return Shell.run(follower, words).out().lines().map(line -> line.split(" ", -1)[0]).filter(word -> !word.isEmpty()).toList();
+    }
+
+    @Test
+    void shouldShowTheStoredMessagesOfAStreamWithoutTheDeletedOnes() throws IOException {
+        js.publish("s.c", "six", "Color: red").has("'seq':6");
+        js.deleteMessage(2).succeeds();
+        js.deleteMessage(5).succeeds();
+
+        assertPrints("^6 \\S+ \\S+ six subject: s.c header: Color: red$", "peek", "SHOP/S", "--count", "1");
+        assertThat(peeked("--count", "3")).containsExactly("3", "4", "6");
+        assertThat(peeked("--from", "2", "--count", "2")).containsExactly("3", "4");
+        assertThat(peeked()).containsExactly("1", "3", "4", "6");
+    }
+
+    @Test
+    void shouldLimitAStreamAndMoveItsConsumer() throws IOException {
+        js.createConsumer();
+        JetStreamInbox waiting = js.pull(10);
+        waiting.receives(1, 2, 3, 4, 5);
+        assertPrints("max_msgs deletes 2 messages at once", "limit-stream", "S", "--max-msgs", "3", "--dry-run");
+        assertPrints("This moves consumer C of stream SHOP/S to message 6", "move-consumer", "S", "C", "--to-end", "--dry-run");
+
+        assertThat(Shell.run(follower, "limit-stream", "S", "--max-msgs", "3", "--max-age", "1h", "--yes").status()).isZero();
+        js.streamInfo().has("'config':{'max_msgs':3,'subjects':['s.>']},'state':{'first_seq':3}");
+        assertPrints("SHOP/S max_msgs 3 SHOP/S max_bytes unlimited SHOP/S max_age 1h", "limit-stream", "S");
+
+        assertThat(Shell.run(follower, "move-consumer", "S", "C", "--to-time", "1h", "--yes").out())
+                .matches("moved consumer C of stream SHOP/S from message \\d to message 3");
+        waiting.next().hasStatus("409 Leadership Change");
+        js.pull(3).receives(3, 4, 5);
+    }
+
     @Test
     void shouldShowAnExposedChannelAndItsDurableAsAStreamAndAConsumer() throws Exception {
         try (StanClients clients = new StanClients(cluster, "shop")) {
@@ -183,7 +219,7 @@ class JetStreamAdminIT {
         js.createConsumer();
         assertThat(Shell.run(follower, "explain", "S", "c").err())
                 .isEqualTo("stream S has no consumer \"c\"; did you mean \"C\"?");
-        assertThat(Shell.run(follower, "peek", "S").err()).contains("there is no channel \"S\"", "S is a stream");
+        assertThat(Shell.run(follower, "durables", "S").err()).contains("there is no channel \"S\"", "S is a stream");
     }
 
     @Test

@@ -155,7 +155,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         } else if (effect instanceof JetStreamMemberChanged changed) {
             withJetStream(consumers -> consumers.onMember(changed.consumer(), changed.member(), changed.isCreated()));
         } else if (effect instanceof JetStreamMemberLeft left) {
-            withJetStream(consumers -> consumers.onMemberLeft(left.member()));
+            withJetStream(consumers -> consumers.onMemberLeft(left.member(), left.isMoved()));
         } else {
             if (effect instanceof ChannelDeleted deleted) {
                 dispatchers.onChannelDeleted(deleted.channelId());

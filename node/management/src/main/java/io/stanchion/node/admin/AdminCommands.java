@@ -106,6 +106,8 @@ public final class AdminCommands {
                     PURGE_STREAM,
                     DELETE_STREAM,
                     DELETE_CONSUMER,
+                    LIMIT_STREAM,
+                    MOVE_CONSUMER,
                     DISCONNECT,
                     OPEN,
                     IMPORT -> true;
@@ -143,6 +145,8 @@ public final class AdminCommands {
             case PURGE_STREAM -> streams.purge(request.getPurgeStream(), PURGE_NANOS, answer);
             case DELETE_STREAM -> streams.deleteStream(request.getDeleteStream());
             case DELETE_CONSUMER -> streams.deleteConsumer(request.getDeleteConsumer());
+            case LIMIT_STREAM -> streams.limit(request.getLimitStream());
+            case MOVE_CONSUMER -> streams.moveConsumer(request.getMoveConsumer());
             case OPEN -> open();
             case IMPORT -> beginImport(request.getImport());
             default ->

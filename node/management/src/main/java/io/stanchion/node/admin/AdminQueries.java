@@ -167,8 +167,9 @@ public final class AdminQueries {
     }
 
     private void peek(AdminRequest request, AdminReply.Builder reply) throws AdminException, InterruptedException {
-        if (request.getPeek().getWaitMillis() == 0) {
-            channel(request.getPeek().getChannel());
+        String name = request.getPeek().getChannel();
+        if (request.getPeek().getWaitMillis() == 0 && !streams.exists(name)) {
+            channel(name);
         }
         messages.read(request.getPeek(), reply);
     }

@@ -44,6 +44,8 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
             case PURGE_STREAM -> new StreamDryRun(cluster).describe(bound.getPurgeStreamBuilder());
             case DELETE_STREAM -> new StreamDryRun(cluster).describe(bound.getDeleteStreamBuilder());
             case DELETE_CONSUMER -> new StreamDryRun(cluster).describe(bound.getDeleteConsumerBuilder());
+            case LIMIT_STREAM -> new StreamDryRun(cluster).describe(bound.getLimitStreamBuilder());
+            case MOVE_CONSUMER -> new StreamDryRun(cluster).describe(bound.getMoveConsumerBuilder());
             case DISCONNECT -> disconnect(request.getDisconnect().getClientId(), queries);
             case OPEN ->
                 "This admits clients, and permanently ends the wait for an import. A channel that clients publish to cannot"

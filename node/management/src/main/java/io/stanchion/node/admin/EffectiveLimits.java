@@ -1,5 +1,7 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.admin.StreamSummary;
 import io.stanchion.node.config.syntax.Sizes;
 import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.admin.LimitsInfo;
@@ -16,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/** The limits that apply to a channel, for operators. They have the names of the configuration. */
+/** The limits that apply to a channel or a stream, for operators. They have the names of the configuration. */
 public final class EffectiveLimits {
     private static final String MAX_MSGS = "max_msgs";
     private static final String MAX_BYTES = "max_bytes";
@@ -89,12 +91,25 @@ public final class EffectiveLimits {
 
     /** The values by name, as an operator writes them: {@code 10MB}, {@code 24h}, {@code unlimited}. */
     public static Map<String, String> describe(LimitsInfo limits) {
-        Map<String, String> words = new LinkedHashMap<>();
-        words.put(MAX_MSGS, describe(limits.getMaxMsgs(), Long::toString));
-        words.put(MAX_BYTES, describe(limits.getMaxBytes(), Sizes::print));
-        words.put(MAX_AGE, describe(limits.getMaxAgeMillis(), EffectiveLimits::duration));
+        Map<String, String> words = describe(limits.getMaxMsgs(), limits.getMaxBytes(), limits.getMaxAgeMillis());
         words.put(MAX_INACTIVITY, describe(limits.getMaxInactivityMillis(), EffectiveLimits::duration));
         words.put(MAX_SUBS, describe(limits.getMaxSubs(), Long::toString));
+        return words;
+    }
+
+    public static Map<String, String> describe(StreamConfig stream) {
+        return describe(Math.max(0, stream.getMaxMsgs()), Math.max(0, stream.getMaxBytes()), millis(stream.getMaxAgeNanos()));
+    }
+
+    public static Map<String, String> describe(StreamSummary stream) {
+        return describe(stream.getMaxMsgs(), stream.getMaxBytes(), stream.getMaxAgeMillis());
+    }
+
+    private static Map<String, String> describe(long messages, long bytes, long ageMillis) {
+        Map<String, String> words = new LinkedHashMap<>();
+        words.put(MAX_MSGS, describe(messages, Long::toString));
+        words.put(MAX_BYTES, describe(bytes, Sizes::print));
+        words.put(MAX_AGE, describe(ageMillis, EffectiveLimits::duration));
         return words;
     }
 

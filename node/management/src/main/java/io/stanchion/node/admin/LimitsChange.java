@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Converts a request to change a channel's limits into a log command, and the log's reply into a sentence. */
-final class LimitsChange {
+public final class LimitsChange {
     private static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(100 * 365);
 
     private LimitsChange() {}
@@ -63,14 +63,14 @@ final class LimitsChange {
         return wanted;
     }
 
-    private static long nanos(long millis) throws AdminException {
+    public static long nanos(long millis) throws AdminException {
         if (millis > MILLIS_MAX) {
             throw new AdminException(Refused.INVALID, "no time can be longer than a hundred years; 0 is unlimited");
         }
         return TimeUnit.MILLISECONDS.toNanos(checked(millis));
     }
 
-    private static long checked(long limit) throws AdminException {
+    public static long checked(long limit) throws AdminException {
         if (limit < 0) {
             throw new AdminException(Refused.INVALID, "a limit cannot be less than 0, which is unlimited");
         }
@@ -81,9 +81,7 @@ final class LimitsChange {
         String channel = "channel " + request.getChannel();
         String done =
                 request.getReset() ? "removed the limits that were set for " + channel : "set limits of " + channel;
-        List<String> changes = changes(inWords(reply.getFormer()), inWords(reply.getPresent()));
-        String effect = changes.isEmpty() ? ", with the same values as before" : ": " + HumanFormat.list(changes);
-        return done + effect + deleted(reply);
+        return done + describe(inWords(reply.getFormer()), inWords(reply.getPresent())) + deleted(reply);
     }
 
     static String describePattern(LimitChannelRequest request, LimitReply reply) throws AdminException {
@@ -106,7 +104,8 @@ final class LimitsChange {
         return EffectiveLimits.describe(EffectiveLimits.of(limits));
     }
 
-    private static List<String> changes(Map<String, String> former, Map<String, String> present) {
+    /** The end of a sentence that says that limits were set. */
+    public static String describe(Map<String, String> former, Map<String, String> present) {
         List<String> changes = new ArrayList<>();
         present.forEach((name, value) -> {
             String before = former.getOrDefault(name, "");
@@ -114,7 +113,7 @@ final class LimitsChange {
                 changes.add(name + " is " + value + " instead of " + before);
             }
         });
-        return changes;
+        return changes.isEmpty() ? ", with the same values as before" : ": " + HumanFormat.list(changes);
     }
 
     private static String deleted(LimitReply reply) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** Says what new limits would delete. */
-final class LimitsDryRun {
+public final class LimitsDryRun {
     private final LimitChannelRequest.Builder limits;
     private final List<String> sentences = new ArrayList<>();
 
@@ -59,8 +59,7 @@ final class LimitsDryRun {
                                 ? ""
                                 : ", and " + found.getLeftOut() + " more that are not counted here"));
         if (limits.getMaxAgeMillis() > 0) {
-            sentences.add(
-                    "max_age deletes all messages that are older than " + duration(limits.getMaxAgeMillis()) + ".");
+            sentences.add(ofAge(limits.getMaxAgeMillis()));
         }
         describeLosses(channels);
         sentences.add("Channels with a more specific limit keep that limit, and may lose less.");
@@ -68,12 +67,10 @@ final class LimitsDryRun {
 
     private void describeLosses(List<ChannelInfo> channels) {
         if (limits.getMaxMsgs() > 0) {
-            long messages = excess(channels, ChannelInfo::getMessages, limits.getMaxMsgs());
-            sentences.add("max_msgs deletes " + count(messages, "message") + " at once.");
+            sentences.add(ofMessages(excess(channels, ChannelInfo::getMessages, limits.getMaxMsgs())));
         }
         if (limits.getMaxBytes() > 0) {
-            long bytes = excess(channels, ChannelInfo::getBytes, limits.getMaxBytes());
-            sentences.add("max_bytes deletes about " + count(bytes, "byte") + " of the oldest messages at once.");
+            sentences.add(ofBytes(excess(channels, ChannelInfo::getBytes, limits.getMaxBytes())));
         }
         if (limits.getMaxInactivityMillis() > 0) {
             sentences.add("max_inactivity deletes a channel with its messages and durables when it is unused for "
@@ -83,6 +80,18 @@ final class LimitsDryRun {
             sentences.add("The limits of the configuration and of patterns apply again. If they are lower, they delete"
                     + " messages at once.");
         }
+    }
+
+    public static String ofAge(long limitMillis) {
+        return "max_age deletes all messages that are older than " + duration(limitMillis) + ".";
+    }
+
+    public static String ofMessages(long excess) {
+        return "max_msgs deletes " + count(excess, "message") + " at once.";
+    }
+
+    public static String ofBytes(long excess) {
+        return "max_bytes deletes about " + count(excess, "byte") + " of the oldest messages at once.";
     }
 
     private static long excess(List<ChannelInfo> channels, ToLongFunction<ChannelInfo> amount, long limit) {

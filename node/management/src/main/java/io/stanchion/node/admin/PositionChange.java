@@ -1,5 +1,7 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.proto.stream.MoveConsumerProto;
+import io.stanchion.proto.admin.MoveConsumerRequest;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.proto.admin.MoveDurableRequest;
@@ -11,35 +13,47 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Converts a request to move a durable into a log command, and the log's reply into a sentence. */
-final class PositionChange {
+/** Converts a request to move a durable or a consumer into a log command, and the log's reply into a sentence. */
+public final class PositionChange {
     private PositionChange() {}
 
     static MoveDurableProto.Builder of(MoveDurableRequest request) throws AdminException {
-        long positions = Stream.of(
-                        request.getToSequence() != 0,
-                        request.getToTimeMillis() != 0,
-                        request.getToAgeMillis() != 0,
-                        request.getToStart(),
-                        request.getToEnd())
-                .filter(isSet -> isSet)
-                .count();
-        if (positions != 1) {
-            throw new AdminException(
-                    Refused.INVALID,
-                    "specify one position for the durable: at a sequence, at a time, at the start or at the end");
-        }
+        requireOne(
+                "durable",
+                request.getToSequence() != 0,
+                request.getToTimeMillis() != 0,
+                request.getToAgeMillis() != 0,
+                request.getToStart(),
+                request.getToEnd());
         if (request.getToSequence() != 0) {
             return at(StartPosition.SequenceStart).setSequence(request.getToSequence());
         } else if (request.getToStart() || request.getToEnd()) {
             return at(request.getToStart() ? StartPosition.First : StartPosition.NewOnly);
         }
-        long millis = Math.max(
-                0, // the log accepts no time before 1970
-                request.getToTimeMillis() != 0
-                        ? request.getToTimeMillis()
-                        : System.currentTimeMillis() - request.getToAgeMillis());
-        return at(StartPosition.TimeDeltaStart).setTimeNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+        return at(StartPosition.TimeDeltaStart).setTimeNanos(timeNanos(request.getToTimeMillis(), request.getToAgeMillis()));
+    }
+
+    public static MoveConsumerProto.Builder of(MoveConsumerRequest request) throws AdminException {
+        boolean hasTime = request.getToTimeMillis() != 0;
+        boolean hasAge = request.getToAgeMillis() != 0;
+        requireOne("consumer", request.getToSequence() != 0, hasTime, hasAge, request.getToStart(), request.getToEnd());
+        MoveConsumerProto.Builder move = MoveConsumerProto.newBuilder().setName(request.getName());
+        return hasTime || hasAge
+                ? move.setTimeNanos(timeNanos(request.getToTimeMillis(), request.getToAgeMillis()))
+                : move.setSequence(request.getToEnd() ? Long.MAX_VALUE : request.getToSequence());
+    }
+
+    private static void requireOne(String what, Boolean... positions) throws AdminException {
+        if (Stream.of(positions).filter(isSet -> isSet).count() != 1) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "specify one position for the " + what + ": at a sequence, at a time, at the start or at the end");
+        }
+    }
+
+    /** The log accepts no time before 1970. */
+    private static long timeNanos(long timeMillis, long ageMillis) {
+        return TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeMillis != 0 ? timeMillis : System.currentTimeMillis() - ageMillis));
     }
 
     private static MoveDurableProto.Builder at(StartPosition position) {

@@ -1,5 +1,10 @@
 package io.stanchion.node.admin;
 
+import io.stanchion.node.admin.stream.StreamQueries;
+import io.stanchion.node.admin.stream.StreamInventory;
+import io.stanchion.node.admin.stream.StoredStream;
+import io.stanchion.node.admin.stream.JetStreamView;
+import io.stanchion.proto.StreamRecords;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.LargeRecord;
@@ -27,41 +32,61 @@ public final class StoredMessages {
     private static final long POLL_MILLIS = 50;
 
     private final ReplicaView replica;
+    private final StreamQueries streams;
+    private final JetStreamView jetStream;
     private final MessageReader reader;
 
-    public StoredMessages(ReplicaView replica, MessageReader reader) {
+    public StoredMessages(ReplicaView replica, StreamInventory streams, MessageReader reader) {
         this.replica = replica;
+        this.streams = new StreamQueries(streams);
+        this.jetStream = streams.view();
         this.reader = reader;
     }
 
     /** Adds the messages that are asked for to a reply. Waits for the first one if the request says so. */
-    void read(PeekRequest request, AdminReply.Builder reply) throws InterruptedException {
+    void read(PeekRequest request, AdminReply.Builder reply) throws AdminException, InterruptedException {
         long end =
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX));
-        ChannelStatus channel = replica.channel(request.getChannel());
-        while ((channel == null || channel.last() < request.getFrom()) && System.nanoTime() - end < 0) {
+        while (!tryRead(request, reply) && System.nanoTime() - end < 0) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            channel = replica.channel(request.getChannel());
-        }
-        if (channel != null) {
-            reply.setLastSequence(channel.last()).setChannelId(channel.id());
-            read(channel, request, reply);
         }
     }
 
-    private void read(ChannelStatus channel, PeekRequest request, AdminReply.Builder reply) {
+    /** Returns false if the first message may be still to come. A channel hides a stream of the same name. */
+    private boolean tryRead(PeekRequest request, AdminReply.Builder reply) throws AdminException {
         int count = request.hasCount() ? Math.min(request.getCount(), COUNT_MAX) : COUNT;
-        long from = request.getFrom() == 0 ? channel.last() - count + 1 : request.getFrom();
-        long next = Math.max(from, channel.first());
+        ChannelStatus channel = replica.channel(request.getChannel());
+        if (channel != null) {
+            reply.setLastSequence(channel.last()).setChannelId(channel.id());
+            long from = request.getFrom() == 0 ? channel.last() - count + 1 : request.getFrom();
+            read(channel.id(), Math.max(from, channel.first()), channel.last(), count, new Page(request, reply));
+            return channel.last() >= request.getFrom();
+        } else if (!streams.exists(request.getChannel())) {
+            return false;
+        }
+        StoredStream stream = streams.findOne(request.getChannel());
+        reply.setLastSequence(stream.state().getLastSeq()).setChannelId(stream.id());
+        List<Long> sequences = jetStream.sequences(stream.id(), request.getFrom(), count);
         Page page = new Page(request, reply);
-        // A seek for each message would be slow. The ranges grow, so that little is read needlessly if the messages are
-        // large.
+        // The store may still have deleted messages, so only consecutive sequences are read together.
+        for (int start = 0, end = 1; end <= sequences.size(); end++) {
+            if (end == sequences.size() || sequences.get(end) > sequences.get(end - 1) + 1) {
+                read(stream.id(), sequences.get(start), sequences.get(end - 1), count, page);
+                start = end;
+            }
+        }
+        return !sequences.isEmpty() || request.getFrom() == 0;
+    }
+
+    /** A seek for each message would be slow. The ranges grow, so that little is read needlessly if the messages are large. */
+    private void read(long channelId, long first, long last, int count, Page page) {
+        long next = first;
         for (int range = 1;
-                next <= channel.last() && reply.getMessagesCount() < count && !page.isFull();
+                next <= last && page.messages() < count && !page.isFull();
                 range = Math.min(2 * range, RANGE_MESSAGES_MAX)) {
-            long last = Math.min(channel.last(), next + Math.min(range, count - reply.getMessagesCount()) - 1);
-            reader.read(channel.id(), next, last, page);
-            next = last + 1;
+            long until = Math.min(last, next + Math.min(range, count - page.messages()) - 1);
+            reader.read(channelId, next, until, page);
+            next = until + 1;
         }
     }
 
@@ -79,6 +104,10 @@ public final class StoredMessages {
             this.end = start + (wanted == 0 ? PART_BYTES_MAX : Math.min(wanted, PART_BYTES_MAX));
         }
 
+        int messages() {
+            return reply.getMessagesCount();
+        }
+
         boolean isFull() {
             return bytes >= BYTES_MAX;
         }
@@ -86,10 +115,8 @@ public final class StoredMessages {
         @Override
         public void onMessage(long sequence, long timestampNanos, ByteString record) {
             if (!isFull()) {
-                MsgProto stored = parse(record);
-                add(header(sequence, timestampNanos, stored)
-                        .setSize(stored.getData().size())
-                        .setData(part(stored.getData(), 0)));
+                StoredMessage.Builder message = messageOf(sequence, timestampNanos, record);
+                add(message.setSize(message.getData().size()).setData(part(message.getData(), 0)));
             }
         }
 
@@ -107,7 +134,7 @@ public final class StoredMessages {
             ByteString data = ByteString.copyFrom(parts);
             boolean isDeleted = data.size() < Math.min(end, record.dataBytes()) - start;
             if (!isDeleted) {
-                add(header(sequence, timestampNanos, parse(record.reply()))
+                add(messageOf(sequence, timestampNanos, record.reply())
                         .setSize(record.dataBytes())
                         .setData(data));
             }
@@ -120,17 +147,25 @@ public final class StoredMessages {
         }
 
         private void add(StoredMessage.Builder message) {
-            bytes += message.getData().size();
+            bytes += message.getData().size() + message.getSubject().length() + message.getHeaders().size();
             reply.addMessages(message);
         }
     }
 
-    private static StoredMessage.Builder header(long sequence, long timestampNanos, MsgProto stored) {
-        return StoredMessage.newBuilder()
+    private static StoredMessage.Builder messageOf(long sequence, long timestampNanos, ByteString record) {
+        ByteString ofChannel = StreamRecords.withoutStreamFields(record);
+        MsgProto stored = parse(ofChannel);
+        StoredMessage.Builder message = StoredMessage.newBuilder()
                 .setSequence(sequence)
                 .setTimeMillis(TimeUnit.NANOSECONDS.toMillis(timestampNanos))
                 .setTimeNanos(timestampNanos)
-                .setReply(stored.getReply());
+                .setReply(stored.getReply())
+                .setData(stored.getData());
+        if (ofChannel.size() < record.size()) {
+            StreamRecords.Fields fields = StreamRecords.parse(record);
+            message.setSubject(fields.subject().toStringUtf8()).setHeaders(fields.headers());
+        }
+        return message;
     }
 
     private static MsgProto parse(ByteString record) {

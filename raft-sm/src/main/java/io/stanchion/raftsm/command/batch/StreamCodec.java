@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command.batch;
 
+import io.stanchion.raftsm.command.MoveConsumer;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishProto;
@@ -28,7 +29,7 @@ final class StreamCodec {
                 command.getPublish().hasCopy() ? Copy.check(command.getPublish()) : Publish.check(command.getPublish());
             case CREATE -> check(command.getName(), command.getCreate());
             case UPDATE -> check(command.getName(), command.getUpdate());
-            case DELETE, PURGE, DELETE_MESSAGE -> "";
+            case DELETE, PURGE, DELETE_MESSAGE, MOVE_CONSUMER -> "";
             case ACTION_NOT_SET -> "a command for a stream that this version does not know";
         };
     }
@@ -56,6 +57,7 @@ final class StreamCodec {
             case DELETE -> new DeleteStream(account, name);
             case PURGE -> new PurgeStream(account, name, command.getPurge());
             case DELETE_MESSAGE -> new DeleteMessage(account, name, command.getDeleteMessage());
+            case MOVE_CONSUMER -> new MoveConsumer(account, name, command.getMoveConsumer());
             case ACTION_NOT_SET ->
                 throw new IllegalStateException("a command for a stream that this version does not know");
         };

@@ -83,7 +83,8 @@ public final class JetStreamConsumers {
         demand.start(deliveredUntilNanos);
     }
 
-    public void onMemberLeft(long member) {
+    /** @param isMoved whether another member replaces it. Then its pulls end with a status after which clients pull again */
+    public void onMemberLeft(long member, boolean isMoved) {
         JetStreamDemand gone = byId.remove(member);
         if (gone == null) {
             return;
@@ -93,6 +94,9 @@ public final class JetStreamConsumers {
         if (ofStream.isEmpty()) {
             byChannel.remove(gone.channelId());
             byStream.remove(new StreamName(gone.state().account(), gone.state().stream()));
+        }
+        if (isMoved) {
+            gone.endRequests();
         }
         gone.close();
     }

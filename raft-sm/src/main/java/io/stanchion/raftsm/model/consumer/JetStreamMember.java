@@ -108,6 +108,12 @@ public final class JetStreamMember extends StoredRow {
         return record;
     }
 
+    /** The record for the successor of a moved consumer. No consumer sequence is used again. */
+    JetStreamMemberRecord.Builder recordAfterMove() {
+        long used = Math.max(record.getProgress().getConsumerSeq(), record.getProgress().getReservedConsumerSeq());
+        return record.toBuilder().setProgress(JetStreamProgress.newBuilder().setConsumerSeq(used).setFloorConsumerSeq(used));
+    }
+
     SubjectFilter filter() {
         return filter;
     }

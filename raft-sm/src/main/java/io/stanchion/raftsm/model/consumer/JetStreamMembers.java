@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model.consumer;
 
+import io.stanchion.raftsm.model.ConsumerSeek;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.Refusal;
@@ -177,7 +178,43 @@ public final class JetStreamMembers implements StreamConsumers {
         }
     }
 
+    /**
+     * Replaces an ordinary consumer with one that continues after {@code lastSent}. As in {@link ConsumerSeek}, the new ID makes all that is in
+     * flight obsolete. Earlier messages count as acknowledged, and the deliver policy selects nothing any more.
+     */
+    public void move(JetStreamMember former, long lastSent, EffectCollector out) {
+        long id = state.subscriptions().nextId();
+        JetStreamMemberRecord record = former.recordAfterMove()
+                .setConsumer(id)
+                .setLastSent(lastSent)
+                .clearLastAtCreation()
+                .clearFilteredSince()
+                .build();
+        removeForMove(former, out);
+        JetStreamMember moved = restore(id, record, List.of());
+        moved.changed();
+        if (out.isDelivering()) {
+            out.add(moved.toEffect(true));
+        }
+        stream.release(stream.channel().first(), lastSent, out);
+    }
+
+    /** The caller adds the successor in the same command, so the stream keeps its messages. */
+    public static void removeForMove(JetStreamMember member, EffectCollector out) {
+        of(member.stream()).remove(member);
+        if (out.isDelivering()) {
+            out.add(new Effect.JetStreamMemberLeft(member.id(), true));
+        }
+    }
+
     private void remove(JetStreamMember member, EffectCollector out) {
+        remove(member);
+        if (out.isDelivering()) {
+            out.add(new Effect.JetStreamMemberLeft(member.id(), false));
+        }
+    }
+
+    private void remove(JetStreamMember member) {
         byName.remove(member.name());
         if (member.isShared()) {
             member.consumer().removeJetStreamMember();
@@ -185,9 +222,6 @@ public final class JetStreamMembers implements StreamConsumers {
         } else {
             member.delete();
             state.subscriptions().remove(member.consumer());
-        }
-        if (out.isDelivering()) {
-            out.add(new Effect.JetStreamMemberLeft(member.id()));
         }
     }
 

@@ -80,17 +80,9 @@ public final class SharedDurables {
                 .build();
     }
 
-    /** Gives a durable that an administrator has moved the member that it had before. Consumer sequences are not used again. */
+    /** Gives a durable that an administrator has moved the member that it had before. */
     public static void move(JetStreamMember former, Consumer moved, EffectCollector out) {
-        JetStreamProgress progress = former.record().getProgress();
-        long used = Math.max(progress.getConsumerSeq(), progress.getReservedConsumerSeq());
-        JetStreamMembers.of(former.stream())
-                .join(
-                        moved,
-                        former.record().toBuilder()
-                                .setProgress(JetStreamProgress.newBuilder().setConsumerSeq(used))
-                                .build(),
-                        out);
+        JetStreamMembers.of(former.stream()).join(moved, former.recordAfterMove().build(), out);
     }
 
     /** The durable that a consumer of this name is, or would be; null if it is an ordinary consumer. */

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.store.stream;
 
+import java.util.stream.LongStream;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.SubjectFilter;
@@ -189,6 +190,44 @@ public final class StreamReader {
     /** The first sequence with this timestamp or a later one; after the last sequence if there is none, and 0 without the stream. */
     public long firstSince(long id, long timestampNanos) {
         return Objects.requireNonNullElse(read(id, content -> content.firstSince(timestampNanos)), 0L);
+    }
+
+    /**
+     * The sequences of up to {@code count} stored messages, in ascending order; none without the stream.
+     *
+     * @param from 0 for the newest messages
+     */
+    public List<Long> sequences(long id, long from, int count) {
+        return Objects.requireNonNullElse(
+                readSnapshot(id, content -> sequences(content, from == 0 ? firstOfNewest(content, count) : from, count)),
+                List.of());
+    }
+
+    private static List<Long> sequences(StreamContent content, long from, int count) {
+        List<Long> found = new ArrayList<>();
+        for (long next = from; found.size() < count && next <= content.last(); ) {
+            Matches stored = content.matches(SubjectFilter.ALL, next, content.last(), count - found.size(), Work.unlimited());
+            for (int i = 0; i < stored.ranges().ranges(); i++) {
+                LongStream.rangeClosed(stored.ranges().first(i), stored.ranges().last(i)).forEach(found::add);
+            }
+            next = stored.scannedUntil() + 1;
+        }
+        return found;
+    }
+
+    /** A binary search, because holes can have any length. */
+    private static long firstOfNewest(StreamContent content, int count) {
+        long low = content.first();
+        long high = content.last();
+        while (low < high) {
+            long middle = high - (high - low) / 2;
+            if (sequences(content, middle, count).size() == count) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
     }
 
     /** Gives the sequence of a stored message, 0, or {@link Work#UNFINISHED}. */

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.command;
 
+import io.stanchion.node.cli.command.option.PositionOptions;
 import io.stanchion.node.cli.command.option.Confirmation;
 import io.stanchion.node.cli.command.option.ConnectionOptions;
 import io.stanchion.node.cli.command.option.LimitOptions;
@@ -51,10 +52,9 @@ import picocli.CommandLine.Spec;
         description = "Shows and changes what is in a running cluster.",
         sortOptions = false,
         modelTransformer = ConnectionOptions.Inherited.class)
-public final class AdminCommand {
+public final class AdminCommand extends StreamAdminCommand {
     private static final String CHANNEL = "CHANNEL";
-    private static final String STREAM = "STREAM";
-    private static final String STREAM_NAME = "NAME or ACCOUNT/NAME; all if it is left out.";
+    private static final String CHANNEL_OR_STREAM = "A channel or a stream.";
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -113,47 +113,13 @@ public final class AdminCommand {
                         ListTables::printClients);
     }
 
-    @Command(description = "Lists the streams of JetStream, buckets included.", mixinStandardHelpOptions = true)
-    int streams(
-            @Mixin OutputOptions outputOptions,
-            @Parameters(paramLabel = STREAM, arity = "0..1", defaultValue = "", description = STREAM_NAME)
-                    String stream) {
-        return adminClient()
-                .show(
-                        AdminRequest.newBuilder()
-                                .setStreams(StreamsRequest.newBuilder().setStream(stream)),
-                        outputOptions,
-                        "streams",
-                        StreamTables::printStreams);
-    }
-
-    @Command(
-            description = {
-                "Lists the consumers of JetStream.",
-                "Shows how far they are behind, what they have not acknowledged, and whether clients use them."
-            },
-            mixinStandardHelpOptions = true)
-    int consumers(
-            @Mixin OutputOptions outputOptions,
-            @Parameters(paramLabel = STREAM, arity = "0..1", defaultValue = "", description = STREAM_NAME)
-                    String stream) {
-        return adminClient()
-                .show(
-                        AdminRequest.newBuilder()
-                                .setStreamConsumers(
-                                        StreamConsumersRequest.newBuilder().setStream(stream)),
-                        outputOptions,
-                        "stream_consumers",
-                        StreamTables::printConsumers);
-    }
-
     private static ListRequest list(String channel) {
         return ListRequest.newBuilder().setChannel(channel).build();
     }
 
     @Command(description = "Says why a consumer gets no messages.", mixinStandardHelpOptions = true)
     int explain(
-            @Parameters(paramLabel = CHANNEL, description = "A channel or a stream.") String channel,
+            @Parameters(paramLabel = CHANNEL, description = CHANNEL_OR_STREAM) String channel,
             @Parameters(
                             paramLabel = "DURABLE",
                             arity = "0..1",
@@ -172,7 +138,7 @@ public final class AdminCommand {
     @Command(description = "Shows stored messages. No consumer notices.", mixinStandardHelpOptions = true)
     int peek(
             @Mixin OutputOptions outputOptions,
-            @Parameters(paramLabel = CHANNEL) String channel,
+            @Parameters(paramLabel = CHANNEL, description = CHANNEL_OR_STREAM) String channel,
             @Option(
                             names = "--from",
                             paramLabel = "SEQUENCE",
@@ -208,7 +174,7 @@ public final class AdminCommand {
             description = "Shows messages as they are published, until you press Ctrl-C.",
             mixinStandardHelpOptions = true)
     int subscribe(
-            @Parameters(paramLabel = CHANNEL) String channel,
+            @Parameters(paramLabel = CHANNEL, description = CHANNEL_OR_STREAM) String channel,
             @Option(names = "--all", description = "Begins with the oldest message that is stored.") boolean isAll,
             @Option(names = "--from", paramLabel = "SEQUENCE", description = "Begins with this message.") long from) {
         return new MessageCommands(adminClient()).follow(channel, isAll ? 1 : from);
@@ -253,12 +219,7 @@ public final class AdminCommand {
                             "channels",
                             isPattern ? LimitOptions::printPatterns : LimitOptions::print);
         }
-        LimitChannelRequest change;
-        try {
-            change = limits.request(channel);
-        } catch (IllegalArgumentException e) {
-            throw usage(String.valueOf(e.getMessage()));
-        }
+        LimitChannelRequest change = parsed(() -> limits.request(channel));
         AdminRequest.Builder request = AdminRequest.newBuilder().setLimitChannel(change);
         return LimitOptions.canDelete(change) || confirmation.isDryRun()
                 ? adminClient().change(request, confirmation)
@@ -315,17 +276,7 @@ public final class AdminCommand {
     int moveDurable(
             @Parameters(paramLabel = CHANNEL) String channel,
             @Parameters(paramLabel = "DURABLE", description = "As \"stanchion durables\" shows it.") String name,
-            @Option(names = "--to", paramLabel = "SEQUENCE", description = "This message is the next.") long sequence,
-            @Option(
-                            names = "--to-time",
-                            paramLabel = "TIME",
-                            description =
-                                    "The first message since 2026-03-01T12:00:00Z, or of the last 90s, 15m, 12h, 7d.")
-                    @Nullable
-                    String time,
-            @Option(names = "--to-start", description = "The oldest message that is stored is the next.")
-                    boolean isToStart,
-            @Option(names = "--to-end", description = "Only messages that are published from now on.") boolean isToEnd,
+            @Mixin PositionOptions position,
             @Option(
                             names = "--client",
                             paramLabel = "ID",
@@ -333,22 +284,7 @@ public final class AdminCommand {
                             description = "Needed if several clients have a durable of that name.")
                     String clientId,
             @Mixin Confirmation confirmation) {
-        if (Stream.of(sequence > 0, time != null, isToStart, isToEnd)
-                        .filter(isSet -> isSet)
-                        .count()
-                != 1) {
-            throw usage("specify where it continues: --to SEQUENCE, --to-time TIME, --to-start or --to-end");
-        }
-        MoveDurableRequest.Builder move = MoveDurableRequest.newBuilder()
-                .setChannel(channel)
-                .setName(name)
-                .setClientId(clientId)
-                .setToSequence(sequence)
-                .setToStart(isToStart)
-                .setToEnd(isToEnd);
-        if (time != null) {
-            new TimeArguments(commandLine()).setTime(move, time);
-        }
+        MoveDurableRequest.Builder move = position.toRequest(commandLine()).setChannel(channel).setName(name).setClientId(clientId);
         return adminClient().change(AdminRequest.newBuilder().setMoveDurable(move), confirmation);
     }
 
@@ -379,45 +315,6 @@ public final class AdminCommand {
     }
 
     @Command(
-            name = "purge-stream",
-            description = "Deletes messages of a stream, the oldest first.",
-            mixinStandardHelpOptions = true)
-    int purgeStream(
-            @Parameters(paramLabel = STREAM) String stream,
-            @Option(names = "--all", description = "All messages.") boolean isAll,
-            @Option(names = "--up-to", paramLabel = "SEQUENCE", description = "Messages up to this one.") long upTo,
-            @Mixin Confirmation confirmation) {
-        if (isAll == (upTo > 0)) {
-            throw usage("specify what to delete: --all or --up-to SEQUENCE");
-        }
-        PurgeStreamRequest.Builder purge =
-                PurgeStreamRequest.newBuilder().setStream(stream).setAll(isAll).setUpTo(upTo);
-        return adminClient().change(AdminRequest.newBuilder().setPurgeStream(purge), confirmation);
-    }
-
-    @Command(
-            name = "delete-stream",
-            description = "Deletes a stream with its messages and consumers.",
-            mixinStandardHelpOptions = true)
-    int deleteStream(@Parameters(paramLabel = STREAM) String stream, @Mixin Confirmation confirmation) {
-        DeleteStreamRequest.Builder delete = DeleteStreamRequest.newBuilder().setStream(stream);
-        return adminClient().change(AdminRequest.newBuilder().setDeleteStream(delete), confirmation);
-    }
-
-    @Command(
-            name = "delete-consumer",
-            description = "Deletes a consumer of a stream with its position.",
-            mixinStandardHelpOptions = true)
-    int deleteConsumer(
-            @Parameters(paramLabel = STREAM) String stream,
-            @Parameters(paramLabel = "CONSUMER") String name,
-            @Mixin Confirmation confirmation) {
-        DeleteConsumerRequest.Builder delete =
-                DeleteConsumerRequest.newBuilder().setStream(stream).setName(name);
-        return adminClient().change(AdminRequest.newBuilder().setDeleteConsumer(delete), confirmation);
-    }
-
-    @Command(
             description = {
                 "Ends the session of a streaming client.",
                 "Its subscriptions end, too; its durables keep their positions.",
@@ -442,7 +339,8 @@ public final class AdminCommand {
         return adminClient().change(AdminRequest.newBuilder().setOpen(OpenRequest.getDefaultInstance()), confirmation);
     }
 
-    private AdminClient adminClient() {
+    @Override
+    AdminClient adminClient() {
         return new AdminClient(commandLine(), this::adminConnection);
     }
 
@@ -450,11 +348,8 @@ public final class AdminCommand {
         return connectionOptions.connect(commandLine(), AdminConnection::localOrStandalone);
     }
 
-    private ParameterException usage(String problem) {
-        return UsageErrors.error(commandLine(), problem);
-    }
-
-    private CommandLine commandLine() {
+    @Override
+    CommandLine commandLine() {
         return Objects.requireNonNull(spec).commandLine();
     }
 }

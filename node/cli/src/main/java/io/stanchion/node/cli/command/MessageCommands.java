@@ -53,6 +53,11 @@ final class MessageCommands {
         if (!message.getReply().isEmpty()) {
             out.println("    reply: " + text(message.getReplyBytes()));
         }
+        if (message.hasSubject()) {
+            out.println("    subject: " + text(message.getSubjectBytes()));
+        }
+        message.getHeaders().toStringUtf8().lines().skip(1).filter(line -> !line.isEmpty())
+                .forEach(line -> out.println("    header: " + text(ByteString.copyFromUtf8(line))));
     }
 
     /** Text as it is, except for characters that would control the terminal. */

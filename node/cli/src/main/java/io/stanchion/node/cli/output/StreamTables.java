@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.output;
 
+import io.stanchion.node.admin.EffectiveLimits;
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.admin.stream.StoredStream;
 import io.stanchion.proto.admin.AdminReply;
@@ -42,6 +43,15 @@ public final class StreamTables {
                     stream.getConsumers(),
                     stream.getRetention(),
                     subjects(stream.getSubjectsList()));
+        }
+        table.print(out);
+    }
+
+    public static void printLimits(AdminReply reply, PrintWriter out) {
+        Table table = new Table("STREAM", "LIMIT", ":VALUE");
+        for (StreamSummary stream : reply.getStreamsList()) {
+            String name = StoredStream.qualifiedName(stream.getAccount(), stream.getName());
+            EffectiveLimits.describe(stream).forEach((limit, value) -> table.add(name, limit, value));
         }
         table.print(out);
     }

@@ -38,6 +38,8 @@ public enum NamedRequest {
     PURGE_STREAM(Kind.CHANGE, "purge-stream", "purge_stream", List.of("stream"), List.of("unfinished")),
     DELETE_STREAM(Kind.CHANGE, "delete-stream", "delete_stream", List.of("stream"), List.of()),
     DELETE_CONSUMER(Kind.CHANGE, "delete-consumer", "delete_consumer", List.of("stream", "name"), List.of()),
+    LIMIT_STREAM(Kind.CHANGE, "limit-stream", "limit_stream", List.of("stream"), List.of()),
+    MOVE_CONSUMER(Kind.CHANGE, "move-consumer", "move_consumer", List.of("stream", "name"), List.of()),
     DISCONNECT(Kind.CHANGE, "disconnect", "disconnect", List.of("client_id"), List.of());
 
     private final Kind kind;

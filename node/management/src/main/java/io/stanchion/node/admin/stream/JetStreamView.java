@@ -42,6 +42,13 @@ public interface JetStreamView {
     /** The first stored message from a sequence on that matches the filter; 0 if there is none. Empty if the search would take long. */
     OptionalLong firstMatch(long streamId, SubjectFilter filter, long from);
 
+    /**
+     * The sequences of up to {@code count} stored messages, in ascending order.
+     *
+     * @param from 0 for the newest messages
+     */
+    List<Long> sequences(long streamId, long from, int count);
+
     /** Only the leader knows the state of the other members. */
     ClusterInfo cluster();
 

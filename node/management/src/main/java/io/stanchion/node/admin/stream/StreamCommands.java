@@ -1,5 +1,12 @@
 package io.stanchion.node.admin.stream;
 
+import io.stanchion.node.admin.PositionChange;
+import io.stanchion.node.admin.LimitsChange;
+import io.stanchion.node.admin.EffectiveLimits;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.admin.MoveConsumerRequest;
+import io.stanchion.proto.admin.LimitStreamRequest;
+import io.stanchion.proto.AccountLimits;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.node.admin.AdminException;
@@ -21,10 +28,12 @@ import io.stanchion.proto.stream.StreamReply;
 import java.util.List;
 
 /**
- * The admin operations that delete streams, their messages and their consumers. They need no login to the account, and also work while
+ * The admin operations that change or delete streams, their messages and their consumers. They need no login to the account, and also work while
  * JetStream is off. Each returns a sentence that says what was done. Thread-safe; the methods block.
  */
 public final class StreamCommands {
+    private static final long AGE_MILLIS_MIN = 100;
+
     private final StreamQueries queries;
     private final Log log;
 
@@ -84,26 +93,68 @@ public final class StreamCommands {
         return "deleted " + consumer;
     }
 
-    /** @param id 0 for the present stream of that name */
-    private StoredStream find(String name, long id) throws AdminException {
-        if (name.isEmpty()) {
-            throw new AdminException(Refused.INVALID, "name a stream");
+    /** Updates the configuration as a client does, so the limits of the account apply. */
+    public String limit(LimitStreamRequest request) throws AdminException, InterruptedException {
+        if (!request.hasMaxMsgs() && !request.hasMaxBytes() && !request.hasMaxAgeMillis()) {
+            throw new AdminException(Refused.INVALID, "specify the limits to set");
         }
-        List<StoredStream> named = queries.find(name);
-        if (named.size() > 1) {
+        StoredStream stream = find(request.getStream(), request.getStreamId());
+        String title = "stream " + stream.qualifiedName();
+        if (!stream.config().getChannel().isEmpty()) {
             throw new AdminException(
                     Refused.INVALID,
-                    ambiguity(name, named.stream().map(StoredStream::account).toList()));
-        } else if (id != 0 && id != named.get(0).id()) {
+                    title + " is the channel " + stream.config().getChannel() + "; \"limit-channel\" sets its limits");
+        } else if (stream.config().getSealed()) {
+            throw refusal(title, JetStreamError.STREAM_SEALED.toProto());
+        }
+        StreamConfig wanted = withLimits(stream.config(), request);
+        append(stream, StreamCommand.newBuilder().setUpdate(wanted));
+        return "set limits of " + title
+                + LimitsChange.describe(EffectiveLimits.describe(stream.config()), EffectiveLimits.describe(wanted));
+    }
+
+    private static StreamConfig withLimits(StreamConfig present, LimitStreamRequest request) throws AdminException {
+        StreamConfig.Builder config = present.toBuilder();
+        if (request.hasMaxMsgs()) {
+            config.setMaxMsgs(limitOf(request.getMaxMsgs()));
+        }
+        if (request.hasMaxBytes()) {
+            config.setMaxBytes(limitOf(request.getMaxBytes()));
+        }
+        if (request.hasMaxAgeMillis()) {
+            long nanos = LimitsChange.nanos(request.getMaxAgeMillis());
+            if (nanos > 0 && request.getMaxAgeMillis() < AGE_MILLIS_MIN) {
+                throw new AdminException(Refused.INVALID, "max_age must be at least " + AGE_MILLIS_MIN + "ms; 0 is unlimited");
+            }
+            config.setMaxAgeNanos(nanos);
+            if (nanos > 0) { // otherwise the next update of a client would be invalid
+                config.setDuplicateWindowNanos(Math.min(nanos, config.getDuplicateWindowNanos()));
+            }
+        }
+        return config.build();
+    }
+
+    private static long limitOf(long limit) throws AdminException {
+        return LimitsChange.checked(limit) == 0 ? AccountLimits.NO_LIMIT : limit;
+    }
+
+    public String moveConsumer(MoveConsumerRequest request) throws AdminException, InterruptedException {
+        StreamCommand.Builder move = StreamCommand.newBuilder().setMoveConsumer(PositionChange.of(request));
+        StoredStream stream = find(request.getStream(), request.getStreamId());
+        StreamReply reply = append(stream, move);
+        return "moved consumer " + request.getName() + " of stream " + stream.qualifiedName() + " from message "
+                + reply.getMovedFrom() + " to message " + reply.getMovedTo();
+    }
+
+    /** @param id 0 for the present stream of that name */
+    private StoredStream find(String name, long id) throws AdminException {
+        StoredStream stream = queries.findOne(name);
+        if (id != 0 && id != stream.id()) {
             throw new AdminException(
                     Refused.UNKNOWN,
                     "stream " + name + " was deleted in the meantime, so nothing was changed; check the current state");
         }
-        return named.get(0);
-    }
-
-    static String ambiguity(String name, List<String> accounts) {
-        return "the accounts " + HumanFormat.list(accounts) + " have a stream " + name + "; write ACCOUNT/" + name;
+        return stream;
     }
 
     private StreamReply append(StoredStream stream, StreamCommand.Builder command)

@@ -83,6 +83,7 @@ public final class StreamInventory {
                 .setConsumers(state.getConsumerCount())
                 .setMaxMsgs(Math.max(0, config.getMaxMsgs()))
                 .setMaxBytes(Math.max(0, config.getMaxBytes()))
+                .setMaxAgeMillis(TimeUnit.NANOSECONDS.toMillis(config.getMaxAgeNanos()))
                 .setDiscardsNew(config.getDiscard() == StreamConfig.Discard.NEW);
         if (state.getLastTimeNanos() > 0) {
             summary.setLastMessageMillis(millisSince(state.getLastTimeNanos()));

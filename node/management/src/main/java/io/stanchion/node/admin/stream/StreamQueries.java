@@ -84,7 +84,7 @@ public final class StreamQueries {
     public String suggestionFor(String channel) {
         if (exists(channel)) {
             return channel
-                    + " is a stream: \"stanchion streams\" shows it, \"purge-stream\" and \"delete-stream\" change it, and the command \"nats stream\" reads it";
+                    + " is a stream: \"stanchion streams\" shows it, and \"limit-stream\", \"purge-stream\", \"delete-stream\" and \"move-consumer\" change it";
         }
         List<String> near = HumanFormat.near(channel, names());
         return near.isEmpty() ? "" : "There is a stream \"" + near.get(0) + "\"";
@@ -100,6 +100,24 @@ public final class StreamQueries {
                             + HumanFormat.didYouMean(name, names(), "; \"stanchion streams\" shows those that exist"));
         }
         return found;
+    }
+
+    /** @throws AdminException unless exactly one stream has this name */
+    public StoredStream findOne(String name) throws AdminException {
+        if (name.isEmpty()) {
+            throw new AdminException(Refused.INVALID, "name a stream");
+        }
+        List<StoredStream> named = find(name);
+        if (named.size() > 1) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    ambiguity(name, named.stream().map(StoredStream::account).toList()));
+        }
+        return named.get(0);
+    }
+
+    static String ambiguity(String name, List<String> accounts) {
+        return "the accounts " + HumanFormat.list(accounts) + " have a stream " + name + "; write ACCOUNT/" + name;
     }
 
     private List<String> names() {

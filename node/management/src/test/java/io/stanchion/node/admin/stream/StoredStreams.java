@@ -42,6 +42,7 @@ public final class StoredStreams implements JetStreamView {
                         .setName(name)
                         .addSubjects("orders.>")
                         .setMaxMsgs(10)
+                        .setDuplicateWindowNanos(TimeUnit.MINUTES.toNanos(2))
                         .setDiscard(StreamConfig.Discard.NEW))
                 .setState(StreamState.newBuilder()
                         .setMessages(5)
@@ -122,6 +123,11 @@ public final class StoredStreams implements JetStreamView {
     @Override
     public OptionalLong firstMatch(long streamId, SubjectFilter filter, long from) {
         return OptionalLong.of(hasMatches ? from : 0);
+    }
+
+    @Override
+    public List<Long> sequences(long streamId, long from, int count) {
+        return List.of();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.stanchion.node.admin.stream;
 
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.admin.LimitStreamRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,5 +60,22 @@ class StreamCommandsTest {
                 .isEqualTo("deleted 4 messages of stream A/S");
         assertThat(appended.get(0).getStream().getPurge().getSequence()).isEqualTo(5);
         assertThat(appended.get(1).getStream().getPurge().getResume()).isEqualTo(progress);
+    }
+
+    @Test
+    void shouldChangeOnlyTheGivenLimitsAndKeepTheConfigurationValid() throws Exception {
+        StreamConfig before = streams.add("A", "S").config();
+        replies.add(StreamReply.newBuilder());
+        LimitStreamRequest.Builder request = LimitStreamRequest.newBuilder().setStream("S");
+
+        assertThatThrownBy(() -> commands.limit(request.build())).hasMessage("specify the limits to set");
+        assertThatThrownBy(() -> commands.limit(request.setMaxAgeMillis(99).build())).hasMessageContaining("at least 100ms");
+        assertThat(commands.limit(request.setMaxMsgs(0).setMaxAgeMillis(1_000).build()))
+                .isEqualTo("set limits of stream A/S: max_msgs is unlimited instead of 10 and max_age is 1s instead of unlimited");
+
+        long second = TimeUnit.SECONDS.toNanos(1);
+        assertThat(appended)
+                .extracting(command -> command.getStream().getUpdate())
+                .containsExactly(before.toBuilder().setMaxMsgs(-1).setMaxAgeNanos(second).setDuplicateWindowNanos(second).build());
     }
 }

@@ -108,6 +108,11 @@ public record NodeJetStreamView(
     }
 
     @Override
+    public List<Long> sequences(long streamId, long from, int count) {
+        return machine.streams().sequences(streamId, from, count);
+    }
+
+    @Override
     public ClusterInfo cluster() {
         return node == null ? ClusterInfo.getDefaultInstance() : node.cluster();
     }

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.command.option;
 
+import picocli.CommandLine.Mixin;
 import io.stanchion.node.admin.EffectiveLimits;
 import io.stanchion.node.cli.output.Table;
 import io.stanchion.node.config.syntax.Sizes;
@@ -16,20 +17,8 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code stanchion limit-channel}, and what it shows without them. */
 public final class LimitOptions {
-    @Option(
-            names = "--max-msgs",
-            paramLabel = "NUMBER",
-            description = "Messages; the oldest are deleted first. 0 is unlimited, here and in the other limits.")
-    private @Nullable Long messages;
-
-    @Option(
-            names = "--max-bytes",
-            paramLabel = "SIZE",
-            description = "Bytes, as in the configuration: 500MB, 2GB. The oldest messages are deleted first.")
-    private @Nullable String bytes;
-
-    @Option(names = "--max-age", paramLabel = "DURATION", description = "Age of a message: 90s, 15m, 12h, 7d.")
-    private @Nullable String age;
+    @Mixin
+    private MessageLimitOptions messages = new MessageLimitOptions();
 
     @Option(
             names = "--max-inactivity",
@@ -45,9 +34,7 @@ public final class LimitOptions {
 
     /** Whether the operator only wants to see the limits. */
     public boolean areMissing() {
-        return messages == null
-                && bytes == null
-                && age == null
+        return messages.areMissing()
                 && inactivity == null
                 && subscriptions == null
                 && !isReset;
@@ -57,15 +44,7 @@ public final class LimitOptions {
     public LimitChannelRequest request(String channel) {
         LimitChannelRequest.Builder request =
                 LimitChannelRequest.newBuilder().setChannel(channel).setReset(isReset);
-        if (messages != null) {
-            request.setMaxMsgs(messages);
-        }
-        if (bytes != null) {
-            request.setMaxBytes(size(bytes));
-        }
-        if (age != null) {
-            request.setMaxAgeMillis(DurationConverter.millis(age));
-        }
+        messages.read(request::setMaxMsgs, request::setMaxBytes, request::setMaxAgeMillis);
         if (inactivity != null) {
             request.setMaxInactivityMillis(DurationConverter.millis(inactivity));
         }
@@ -82,14 +61,6 @@ public final class LimitOptions {
                 || limits.getMaxAgeMillis() > 0
                 || limits.getMaxInactivityMillis() > 0
                 || limits.getReset();
-    }
-
-    private static long size(String text) {
-        OptionalLong bytes = Sizes.parse(text);
-        if (bytes.isEmpty()) {
-            throw new IllegalArgumentException("\"" + text + "\" is no size; write 500MB or 2GB");
-        }
-        return bytes.getAsLong();
     }
 
     public static void print(AdminReply reply, PrintWriter out) {

@@ -1,0 +1,169 @@
+package io.stanchion.node.cli.command;
+
+import io.stanchion.node.cli.command.AdminCommand.OutputOptions;
+import io.stanchion.node.cli.command.option.Confirmation;
+import io.stanchion.node.cli.command.option.MessageLimitOptions;
+import io.stanchion.node.cli.command.option.PositionOptions;
+import io.stanchion.node.cli.command.option.UsageErrors;
+import io.stanchion.node.cli.output.StreamTables;
+import io.stanchion.proto.admin.AdminRequest;
+import io.stanchion.proto.admin.DeleteConsumerRequest;
+import io.stanchion.proto.admin.DeleteStreamRequest;
+import io.stanchion.proto.admin.LimitStreamRequest;
+import io.stanchion.proto.admin.MoveConsumerRequest;
+import io.stanchion.proto.admin.MoveDurableRequest;
+import io.stanchion.proto.admin.PurgeStreamRequest;
+import io.stanchion.proto.admin.StreamConsumersRequest;
+import io.stanchion.proto.admin.StreamsRequest;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** The commands for the streams and consumers of JetStream. {@link AdminCommand} inherits them, because picocli calls all on one object. */
+@Command
+abstract class StreamAdminCommand {
+    private static final String STREAM = "STREAM";
+    private static final String CONSUMER = "CONSUMER";
+    private static final String STREAM_NAME = "NAME or ACCOUNT/NAME; all if it is left out.";
+
+    abstract AdminClient adminClient();
+
+    abstract CommandLine commandLine();
+
+    final ParameterException usage(String problem) {
+        return UsageErrors.error(commandLine(), problem);
+    }
+
+    /** Turns the {@link IllegalArgumentException} for a wrong option into a usage error. */
+    final <T> T parsed(Supplier<T> options) {
+        try {
+            return options.get();
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Command(description = "Lists the streams of JetStream, buckets included.", mixinStandardHelpOptions = true)
+    int streams(
+            @Mixin OutputOptions outputOptions,
+            @Parameters(paramLabel = STREAM, arity = "0..1", defaultValue = "", description = STREAM_NAME)
+                    String stream) {
+        return adminClient()
+                .show(
+                        streamsCalled(stream),
+                        outputOptions,
+                        "streams",
+                        StreamTables::printStreams);
+    }
+
+    @Command(
+            description = {
+                "Lists the consumers of JetStream.",
+                "Shows how far they are behind, what they have not acknowledged, and whether clients use them."
+            },
+            mixinStandardHelpOptions = true)
+    int consumers(
+            @Mixin OutputOptions outputOptions,
+            @Parameters(paramLabel = STREAM, arity = "0..1", defaultValue = "", description = STREAM_NAME)
+                    String stream) {
+        return adminClient()
+                .show(
+                        AdminRequest.newBuilder()
+                                .setStreamConsumers(
+                                        StreamConsumersRequest.newBuilder().setStream(stream)),
+                        outputOptions,
+                        "stream_consumers",
+                        StreamTables::printConsumers);
+    }
+
+    private static AdminRequest.Builder streamsCalled(String name) {
+        return AdminRequest.newBuilder().setStreams(StreamsRequest.newBuilder().setStream(name));
+    }
+
+    @Command(
+            name = "limit-stream",
+            description = {
+                "Sets limits in the configuration of a stream.",
+                "They apply at once, also to stored messages. Without options, it shows which limits apply."
+            },
+            mixinStandardHelpOptions = true)
+    int limitStream(
+            @Parameters(paramLabel = STREAM) String stream,
+            @Mixin MessageLimitOptions limits,
+            @Mixin Confirmation confirmation) {
+        if (limits.areMissing()) {
+            return adminClient().show(streamsCalled(stream), new OutputOptions(), "streams", StreamTables::printLimits);
+        }
+        LimitStreamRequest change = parsed(() -> limits.forStream(stream));
+        AdminRequest.Builder request = AdminRequest.newBuilder().setLimitStream(change);
+        boolean canDelete = change.getMaxMsgs() > 0 || change.getMaxBytes() > 0 || change.getMaxAgeMillis() > 0;
+        return canDelete || confirmation.isDryRun() ? adminClient().change(request, confirmation) : adminClient().change(request);
+    }
+
+    @Command(
+            name = "move-consumer",
+            description = {
+                "Lets a consumer of a stream continue at another message.",
+                "Messages from there on are delivered, again if need be. All earlier ones count as acknowledged."
+            },
+            mixinStandardHelpOptions = true)
+    int moveConsumer(
+            @Parameters(paramLabel = STREAM) String stream,
+            @Parameters(paramLabel = CONSUMER) String name,
+            @Mixin PositionOptions position,
+            @Mixin Confirmation confirmation) {
+        MoveDurableRequest.Builder to = position.toRequest(commandLine());
+        MoveConsumerRequest.Builder move = MoveConsumerRequest.newBuilder()
+                .setStream(stream)
+                .setName(name)
+                .setToSequence(to.getToSequence())
+                .setToTimeMillis(to.getToTimeMillis())
+                .setToAgeMillis(to.getToAgeMillis())
+                .setToStart(to.getToStart())
+                .setToEnd(to.getToEnd());
+        return adminClient().change(AdminRequest.newBuilder().setMoveConsumer(move), confirmation);
+    }
+
+    @Command(
+            name = "purge-stream",
+            description = "Deletes messages of a stream, the oldest first.",
+            mixinStandardHelpOptions = true)
+    int purgeStream(
+            @Parameters(paramLabel = STREAM) String stream,
+            @Option(names = "--all", description = "All messages.") boolean isAll,
+            @Option(names = "--up-to", paramLabel = "SEQUENCE", description = "Messages up to this one.") long upTo,
+            @Mixin Confirmation confirmation) {
+        if (isAll == (upTo > 0)) {
+            throw usage("specify what to delete: --all or --up-to SEQUENCE");
+        }
+        PurgeStreamRequest.Builder purge =
+                PurgeStreamRequest.newBuilder().setStream(stream).setAll(isAll).setUpTo(upTo);
+        return adminClient().change(AdminRequest.newBuilder().setPurgeStream(purge), confirmation);
+    }
+
+    @Command(
+            name = "delete-stream",
+            description = "Deletes a stream with its messages and consumers.",
+            mixinStandardHelpOptions = true)
+    int deleteStream(@Parameters(paramLabel = STREAM) String stream, @Mixin Confirmation confirmation) {
+        DeleteStreamRequest.Builder delete = DeleteStreamRequest.newBuilder().setStream(stream);
+        return adminClient().change(AdminRequest.newBuilder().setDeleteStream(delete), confirmation);
+    }
+
+    @Command(
+            name = "delete-consumer",
+            description = "Deletes a consumer of a stream with its position.",
+            mixinStandardHelpOptions = true)
+    int deleteConsumer(
+            @Parameters(paramLabel = STREAM) String stream,
+            @Parameters(paramLabel = CONSUMER) String name,
+            @Mixin Confirmation confirmation) {
+        DeleteConsumerRequest.Builder delete =
+                DeleteConsumerRequest.newBuilder().setStream(stream).setName(name);
+        return adminClient().change(AdminRequest.newBuilder().setDeleteConsumer(delete), confirmation);
+    }
+}
