@@ -1,5 +1,6 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Soak;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -95,6 +96,48 @@ class FaultToleranceIT {
             await().untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder("1a", "2b"));
             assertThat(get(1, "/streaming/serverz").body()).contains("FT_ACTIVE");
         }
+    }
+
+    @Soak
+    @Test
+    void shouldServeTheSameStreamsAndConsumersWhenTheStandbyTakesOver() throws Exception {
+        Stanchion first = start(member(0, "shared", JetStreamServer.ENABLED + routes(0, 1)));
+        first.awaitReady(TIMEOUT);
+        Stanchion second = start(member(1, "shared", JetStreamServer.ENABLED + routes(1, 0)));
+        awaitPage(1, "/streaming/serverz", "FT_STANDBY");
+        try (JetStreamClient js = new JetStreamClient(new Member(first))) {
+            js.createStreamOfFive();
+            js.publish("s.a", "x", "Nats-Msg-Id: once").has("'seq':6");
+            js.createConsumer();
+            js.ack(js.pull(1).next(), "+ACK");
+        }
+
+        first.kill();
+        second.awaitReady(TIMEOUT);
+
+        try (JetStreamClient js = new JetStreamClient(new Member(second))) {
+            js.assertState("'messages':6,'consumer_count':1");
+            js.publish("s.a", "x", "Nats-Msg-Id: once").has("'seq':6,'duplicate':true");
+            js.publish("s.b", "x").has("'seq':7");
+            js.consumerInfo().has("'ack_floor':{'stream_seq':1}");
+            assertThat(js.pull(1).next().body()).isEqualTo("1");
+        }
+    }
+
+    /** The test starts and stops the server. */
+    private record Member(Stanchion server) implements JetStreamServer {
+        @Override
+        public int port() {
+            return server.clientPort();
+        }
+
+        @Override
+        public void restart() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close() {}
     }
 
     @Test

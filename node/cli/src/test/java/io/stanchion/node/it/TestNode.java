@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.node.storage.DiskSpaceMonitor;
+import java.lang.reflect.Field;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
@@ -141,6 +143,18 @@ final class TestNode {
         node().orElseThrow().reconfigureClients(((ConfigLoader.Run) action).config());
         node().orElseThrow().reconfigureLinks(((ConfigLoader.Run) action).config());
         node().orElseThrow().reconfigure(((ConfigLoader.Run) action).config());
+    }
+
+    /** The setting {@code disk_free_min} is capped at a twentieth of the disk, so a test cannot reach it without this. */
+    void setDiskFreeMin(long bytes) throws ReflectiveOperationException {
+        Object member = field(StanchionNode.class, "member").get(node().orElseThrow());
+        field(DiskSpaceMonitor.class, "lowBytes").setLong(field(member.getClass(), "disk").get(member), bytes);
+    }
+
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 
     void quarantine(String reason) {

@@ -1,0 +1,37 @@
+package io.stanchion.node.it;
+
+import static io.stanchion.node.it.JetStreamClient.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.testkit.Soak;
+import org.junit.jupiter.api.Test;
+
+@Soak
+class JetStreamDiskFullIT {
+    @Test
+    void shouldRefuseOnlyPublishesWhileTheDiskIsNearlyFull() throws Exception {
+        try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED, 1);
+                JetStreamClient js = new JetStreamClient(new JetStreamServer.Nodes(cluster))) {
+            TestNode node = cluster.awaitLeader();
+            js.createStreamOfFive();
+            js.createConsumer();
+
+            node.setDiskFreeMin(1L << 60);
+            eventually(() -> assertThat(node.health()).contains("nearly full"));
+
+            js.publish("s.a", "x").fails(503, 10023);
+            js.getMessage(5).succeeds();
+            js.ack(js.pull(1).next(), "+ACK");
+            js.assertAckFloor(1, 1);
+            js.deleteMessage(3).succeeds();
+            js.api("STREAM.PURGE.S", "'keep':1").has("'purged':3");
+            js.assertState("'messages':1,'last_seq':5");
+            js.api("CONSUMER.DELETE.S.C").succeeds();
+            js.api("STREAM.DELETE.S").succeeds();
+
+            node.setDiskFreeMin(0);
+            node.awaitReady();
+            js.createStreamOfFive();
+        }
+    }
+}
