@@ -37,7 +37,8 @@ final class MoveConsumerTest {
     }
 
     private void create(Retention retention, ConsumerConfig.Builder config) {
-        leader.apply(StreamLog.command(StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
+        leader.apply(StreamLog.command(
+                StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
         leader.apply(StreamLog.put("C", config.setDurableName("C").setAckWaitNanos(1_000_000_000)));
         leader.follow(log.publish(List.of("s.a", "s.b", "s.a", "s.b", "s.a")));
     }
@@ -47,8 +48,10 @@ final class MoveConsumerTest {
     }
 
     private StreamReply move(String name, long sequence) {
-        MoveConsumerProto.Builder move = MoveConsumerProto.newBuilder().setName(name).setSequence(sequence);
-        return leader.apply(StreamLog.command(StreamCommand.newBuilder().setMoveConsumer(move))).getStream();
+        MoveConsumerProto.Builder move =
+                MoveConsumerProto.newBuilder().setName(name).setSequence(sequence);
+        return leader.apply(StreamLog.command(StreamCommand.newBuilder().setMoveConsumer(move)))
+                .getStream();
     }
 
     /** Returns all that has arrived since the last call. */
@@ -77,8 +80,12 @@ final class MoveConsumerTest {
     void shouldKeepThePositionUnderTheNextLeaderWhateverTheDeliverPolicy() {
         create(Retention.LIMITS, explicit());
         leader.apply(StreamLog.delete("C"));
-        leader.apply(StreamLog.put("C", explicit().setDurableName("C").setAckWaitNanos(1_000_000_000)
-                .setDeliverPolicy(DeliverPolicy.DELIVER_LAST_PER_SUBJECT)));
+        leader.apply(StreamLog.put(
+                "C",
+                explicit()
+                        .setDurableName("C")
+                        .setAckWaitNanos(1_000_000_000)
+                        .setDeliverPolicy(DeliverPolicy.DELIVER_LAST_PER_SUBJECT)));
 
         move("C", 2);
         log.term++;
@@ -103,7 +110,9 @@ final class MoveConsumerTest {
         create(Retention.LIMITS, explicit());
 
         assertThat(move("C", -1).getMovedTo()).isEqualTo(6);
-        assertThat(move("C", 0)).extracting(StreamReply::getMovedFrom, StreamReply::getMovedTo).containsExactly(6L, 1L);
+        assertThat(move("C", 0))
+                .extracting(StreamReply::getMovedFrom, StreamReply::getMovedTo)
+                .containsExactly(6L, 1L);
         assertThat(move("D", 1).hasError()).isTrue();
     }
 }

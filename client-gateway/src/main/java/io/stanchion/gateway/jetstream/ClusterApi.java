@@ -1,7 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.proto.JetStreamError;
-import java.util.List;
 import io.stanchion.gateway.jetstream.json.AccountInfoJson;
 import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.FlatJson;
@@ -9,10 +7,12 @@ import io.stanchion.gateway.jetstream.json.Json;
 import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.gateway.jetstream.reply.Headers;
 import io.stanchion.proto.AccountLimits;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.jetstream.AccountQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.StepDownQuery;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The API requests about the account and the cluster. Runs on the thread {@code jetstream-api}. */
@@ -45,7 +45,8 @@ final class ClusterApi {
                 ? Json.read(call.body(), StepDownRequest.class).placement()
                 : null;
         ApiException.refuseIf(
-                placement != null && !(placement.cluster().isEmpty() && placement.tags().isEmpty()),
+                placement != null
+                        && !(placement.cluster().isEmpty() && placement.tags().isEmpty()),
                 JetStreamError.NOT_SUPPORTED,
                 "a step-down to a cluster or a tag");
         StepDownQuery.Builder query = StepDownQuery.newBuilder()

@@ -56,7 +56,8 @@ final class CommandQueue {
 
     private void offer(Commands commands) {
         if (!commands.waiting.isEmpty() && commands.inLog < PER_USER_MAX) {
-            ready.computeIfAbsent(commands.account, account -> new LinkedHashSet<>()).add(commands);
+            ready.computeIfAbsent(commands.account, account -> new LinkedHashSet<>())
+                    .add(commands);
         }
     }
 

@@ -2,7 +2,6 @@ package io.stanchion.gateway.jetstream;
 
 import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
@@ -12,7 +11,6 @@ import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.ConsumerConfigJson;
 import io.stanchion.gateway.jetstream.json.ConsumerInfoJson;
 import io.stanchion.gateway.jetstream.json.Json;
-import io.stanchion.gateway.jetstream.json.Paging;
 import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
@@ -22,12 +20,8 @@ import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
-import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.Query;
-import io.stanchion.proto.jetstream.QueryReply;
-import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The API requests about consumers. Runs on the thread {@code jetstream-api}. */

@@ -25,7 +25,8 @@ final class ListApi {
                 .setSubject(Names.filterOf(call.options(), "subject"));
         call.query(Query.newBuilder().setStreams(page), reply -> {
             List<?> infos = reply.getStreamsList().stream()
-                    .map(info -> StreamInfoJson.of(info, reply.getCluster(), call.context().domain()))
+                    .map(info -> StreamInfoJson.of(
+                            info, reply.getCluster(), call.context().domain()))
                     .toList();
             respond(call, page, reply, infos, Streams::new);
         });
@@ -51,6 +52,7 @@ final class ListApi {
     private static void respond(
             ApiCall call, ListQuery.Builder page, QueryReply reply, List<?> infos, Function<List<?>, Record> field) {
         List<?> entries = page.getNamesOnly() ? reply.getNamesList() : infos;
-        call.respond(Paging.of(reply.getTotal(), page.getOffset(), page.getLimit(), entries.size()), field.apply(entries));
+        call.respond(
+                Paging.of(reply.getTotal(), page.getOffset(), page.getLimit(), entries.size()), field.apply(entries));
     }
 }

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.jetstream.config.Names;
 import io.stanchion.gateway.jetstream.config.StreamRules;
 import io.stanchion.gateway.jetstream.json.ApiException;
@@ -12,9 +11,7 @@ import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
-import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
-import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
@@ -22,8 +19,6 @@ import io.stanchion.proto.jetstream.StreamQuery;
 import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
-import java.util.List;
-import java.util.function.Function;
 
 /** The API requests about streams. Runs on the thread {@code jetstream-api}. */
 final class StreamApi {
@@ -68,8 +63,7 @@ final class StreamApi {
 
     private static StreamRules rules(ApiCall call) {
         JetStreamContext service = call.context().service();
-        return new StreamRules(
-                service.settings().get(), service.cluster().get(), call.permissions());
+        return new StreamRules(service.settings().get(), service.cluster().get(), call.permissions());
     }
 
     private static void advise(ApiCall call, Advisory.Kind kind) {

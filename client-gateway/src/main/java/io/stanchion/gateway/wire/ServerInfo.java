@@ -61,7 +61,17 @@ public record ServerInfo(
 
     private ServerInfo with(List<String> urls, boolean isLameDuck) {
         return new ServerInfo(
-                serverId, serverName, version, host, port, payloadMaxBytes, cluster, urls, isLameDuck, requirements, jetStreamDomain);
+                serverId,
+                serverName,
+                version,
+                host,
+                port,
+                payloadMaxBytes,
+                cluster,
+                urls,
+                isLameDuck,
+                requirements,
+                jetStreamDomain);
     }
 
     /**

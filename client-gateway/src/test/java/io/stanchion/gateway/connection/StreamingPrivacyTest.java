@@ -1,14 +1,13 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.core.FixedStreamingGuard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.access.StreamingPrivacy;
+import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
-import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.Router;
@@ -27,7 +26,8 @@ class StreamingPrivacyTest {
 
     @BeforeEach
     void serve() {
-        router.guardWith(new FixedStreamingGuard(List.of(Subject.of("_STAN.pub.>")), Subject.of("_STAN.discover.test")));
+        router.guardWith(
+                new FixedStreamingGuard(List.of(Subject.of("_STAN.pub.>")), Subject.of("_STAN.discover.test")));
     }
 
     private static Login login(String user) {

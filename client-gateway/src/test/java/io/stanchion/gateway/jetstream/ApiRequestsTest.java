@@ -1,8 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.proto.jetstream.ReplicaInfo;
-import io.stanchion.proto.jetstream.ClusterInfo;
-import java.util.Collections;
 import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
 import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,12 +16,15 @@ import io.stanchion.gateway.jetstream.config.Transform;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.ReplicaInfo;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.stream.PurgeProgress;
 import io.stanchion.proto.stream.StreamReply;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -8,8 +8,10 @@ import org.junit.jupiter.api.Test;
 final class HeapCheckTest {
     @Test
     void shouldAlwaysHoldABudgetThatThisNodeHasSet() {
-        assertThat(HeapCheck.problem(HeapCheck.budgetBytes(0, HeapCheck.HEAP_BYTES))).isEmpty();
-        assertThat(HeapCheck.problem(HeapCheck.budgetBytes(Long.MAX_VALUE, HeapCheck.HEAP_BYTES))).isEmpty();
+        assertThat(HeapCheck.problem(HeapCheck.budgetBytes(0, HeapCheck.HEAP_BYTES)))
+                .isEmpty();
+        assertThat(HeapCheck.problem(HeapCheck.budgetBytes(Long.MAX_VALUE, HeapCheck.HEAP_BYTES)))
+                .isEmpty();
         assertThat(HeapCheck.budgetBytes(1 << 20, HeapCheck.HEAP_BYTES)).isEqualTo(1 << 20);
     }
 

@@ -1,7 +1,5 @@
 package io.stanchion.gateway.jetstream.config;
 
-import io.stanchion.proto.jetstream.Placement;
-import io.stanchion.proto.jetstream.ClusterInfo;
 import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 
 import io.stanchion.gateway.core.Permissions;
@@ -12,7 +10,9 @@ import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.JetStreamSettings;
+import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerLimits;
+import io.stanchion.proto.jetstream.Placement;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.time.Duration;
 import java.util.List;

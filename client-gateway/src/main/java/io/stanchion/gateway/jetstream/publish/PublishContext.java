@@ -4,8 +4,8 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.jetstream.config.ChannelAccess;
 import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.gateway.service.FencedRefusals;
-import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.gateway.service.StreamLog;
 
 /**
  * What the streams of one account need to store messages.

@@ -1,6 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Soak;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.embedded.Stanchion;
 import io.stanchion.embedded.StanchionBuilder;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

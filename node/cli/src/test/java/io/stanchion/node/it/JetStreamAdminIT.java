@@ -1,6 +1,5 @@
 package io.stanchion.node.it;
 
-import java.util.stream.Stream;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import io.nats.streaming.StreamingConnection;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -158,8 +158,14 @@ class JetStreamAdminIT {
     }
 
     private List<String> peeked(String... options) {
-        String[] words = Stream.concat(Stream.of("peek", "S"), Stream.of(options)).toArray(String[]::new);
-        return Shell.run(follower, words).out().lines().map(line -> line.split(" ", -1)[0]).filter(word -> !word.isEmpty()).toList();
+        String[] words =
+                Stream.concat(Stream.of("peek", "S"), Stream.of(options)).toArray(String[]::new);
+        return Shell.run(follower, words)
+                .out()
+                .lines()
+                .map(line -> line.split(" ", -1)[0])
+                .filter(word -> !word.isEmpty())
+                .toList();
     }
 
     @Test
@@ -180,13 +186,22 @@ class JetStreamAdminIT {
         JetStreamInbox waiting = js.pull(10);
         waiting.receives(1, 2, 3, 4, 5);
         assertPrints("max_msgs deletes 2 messages at once", "limit-stream", "S", "--max-msgs", "3", "--dry-run");
-        assertPrints("This moves consumer C of stream SHOP/S to message 6", "move-consumer", "S", "C", "--to-end", "--dry-run");
+        assertPrints(
+                "This moves consumer C of stream SHOP/S to message 6",
+                "move-consumer",
+                "S",
+                "C",
+                "--to-end",
+                "--dry-run");
 
-        assertThat(Shell.run(follower, "limit-stream", "S", "--max-msgs", "3", "--max-age", "1h", "--yes").status()).isZero();
+        assertThat(Shell.run(follower, "limit-stream", "S", "--max-msgs", "3", "--max-age", "1h", "--yes")
+                        .status())
+                .isZero();
         js.streamInfo().has("'config':{'max_msgs':3,'subjects':['s.>']},'state':{'first_seq':3}");
         assertPrints("SHOP/S max_msgs 3 SHOP/S max_bytes unlimited SHOP/S max_age 1h", "limit-stream", "S");
 
-        assertThat(Shell.run(follower, "move-consumer", "S", "C", "--to-time", "1h", "--yes").out())
+        assertThat(Shell.run(follower, "move-consumer", "S", "C", "--to-time", "1h", "--yes")
+                        .out())
                 .matches("moved consumer C of stream SHOP/S from message \\d to message 3");
         waiting.next().hasStatus("409 Leadership Change");
         js.pull(3).receives(3, 4, 5);

@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.node.storage.DiskSpaceMonitor;
-import java.lang.reflect.Field;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
@@ -13,7 +11,9 @@ import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.node.server.StanchionNode;
+import io.stanchion.node.storage.DiskSpaceMonitor;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -148,7 +148,8 @@ final class TestNode {
     /** The setting {@code disk_free_min} is capped at a twentieth of the disk, so a test cannot reach it without this. */
     void setDiskFreeMin(long bytes) throws ReflectiveOperationException {
         Object member = field(StanchionNode.class, "member").get(node().orElseThrow());
-        field(DiskSpaceMonitor.class, "lowBytes").setLong(field(member.getClass(), "disk").get(member), bytes);
+        field(DiskSpaceMonitor.class, "lowBytes")
+                .setLong(field(member.getClass(), "disk").get(member), bytes);
     }
 
     private static Field field(Class<?> type, String name) throws NoSuchFieldException {

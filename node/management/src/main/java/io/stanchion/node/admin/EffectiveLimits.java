@@ -1,12 +1,12 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.proto.admin.StreamSummary;
 import io.stanchion.node.config.syntax.Sizes;
 import io.stanchion.proto.GoDuration;
 import io.stanchion.proto.admin.LimitsInfo;
+import io.stanchion.proto.admin.StreamSummary;
 import io.stanchion.proto.command.ChannelLimitsProto;
 import io.stanchion.proto.command.OwnLimitsProto;
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.view.ChannelStatus;
@@ -98,7 +98,8 @@ public final class EffectiveLimits {
     }
 
     public static Map<String, String> describe(StreamConfig stream) {
-        return describe(Math.max(0, stream.getMaxMsgs()), Math.max(0, stream.getMaxBytes()), millis(stream.getMaxAgeNanos()));
+        return describe(
+                Math.max(0, stream.getMaxMsgs()), Math.max(0, stream.getMaxBytes()), millis(stream.getMaxAgeNanos()));
     }
 
     public static Map<String, String> describe(StreamSummary stream) {

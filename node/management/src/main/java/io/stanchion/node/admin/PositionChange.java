@@ -1,14 +1,14 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.proto.stream.MoveConsumerProto;
-import io.stanchion.proto.admin.MoveConsumerRequest;
 import static io.stanchion.node.admin.HumanFormat.count;
 
+import io.stanchion.proto.admin.MoveConsumerRequest;
 import io.stanchion.proto.admin.MoveDurableRequest;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.command.MoveDurableProto;
 import io.stanchion.proto.command.MoveReply;
 import io.stanchion.proto.stan.StartPosition;
+import io.stanchion.proto.stream.MoveConsumerProto;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -30,7 +30,8 @@ public final class PositionChange {
         } else if (request.getToStart() || request.getToEnd()) {
             return at(request.getToStart() ? StartPosition.First : StartPosition.NewOnly);
         }
-        return at(StartPosition.TimeDeltaStart).setTimeNanos(timeNanos(request.getToTimeMillis(), request.getToAgeMillis()));
+        return at(StartPosition.TimeDeltaStart)
+                .setTimeNanos(timeNanos(request.getToTimeMillis(), request.getToAgeMillis()));
     }
 
     public static MoveConsumerProto.Builder of(MoveConsumerRequest request) throws AdminException {
@@ -53,7 +54,8 @@ public final class PositionChange {
 
     /** The log accepts no time before 1970. */
     private static long timeNanos(long timeMillis, long ageMillis) {
-        return TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeMillis != 0 ? timeMillis : System.currentTimeMillis() - ageMillis));
+        return TimeUnit.MILLISECONDS.toNanos(
+                Math.max(0, timeMillis != 0 ? timeMillis : System.currentTimeMillis() - ageMillis));
     }
 
     private static MoveDurableProto.Builder at(StartPosition position) {

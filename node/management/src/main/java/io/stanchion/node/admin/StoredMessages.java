@@ -1,13 +1,13 @@
 package io.stanchion.node.admin;
 
-import io.stanchion.node.admin.stream.StreamQueries;
-import io.stanchion.node.admin.stream.StreamInventory;
-import io.stanchion.node.admin.stream.StoredStream;
-import io.stanchion.node.admin.stream.JetStreamView;
-import io.stanchion.proto.StreamRecords;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.node.admin.stream.JetStreamView;
+import io.stanchion.node.admin.stream.StoredStream;
+import io.stanchion.node.admin.stream.StreamInventory;
+import io.stanchion.node.admin.stream.StreamQueries;
 import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.PeekRequest;
@@ -147,7 +147,9 @@ public final class StoredMessages {
         }
 
         private void add(StoredMessage.Builder message) {
-            bytes += message.getData().size() + message.getSubject().length() + message.getHeaders().size();
+            bytes += message.getData().size()
+                    + message.getSubject().length()
+                    + message.getHeaders().size();
             reply.addMessages(message);
         }
     }

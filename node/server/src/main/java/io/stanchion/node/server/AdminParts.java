@@ -62,7 +62,8 @@ final class AdminParts {
                 replica.machine().view(),
                 inventory,
                 streams,
-                new StoredMessages(replica.machine().view(), streams, replica.machine().messages()),
+                new StoredMessages(
+                        replica.machine().view(), streams, replica.machine().messages()),
                 replica.raft()::isHeardByMajority);
         NodeStatusCollector nodeStatusCollector = new NodeStatusCollector(
                 config.streaming().clusterId(),

@@ -56,8 +56,8 @@ public final class HeapRequirement {
      */
     static void check(NodeConfig config, long heapBytes) throws IOException {
         int payloadBytes = config.gateway().limits().payloadMaxBytes();
-        LongPredicate isEnough = bytes ->
-                payloadBytes <= bytes / LargeMessageMemory.HEAP_PART && isEnough(config, bytes);
+        LongPredicate isEnough =
+                bytes -> payloadBytes <= bytes / LargeMessageMemory.HEAP_PART && isEnough(config, bytes);
         if (hasLargeMessages(config) && !isEnough.test(heapBytes)) {
             throw new IOException("the heap of " + heapBytes / MIB + " MB is too small for a max_payload of "
                     + payloadBytes + " bytes; lower max_payload, or" + remedy(isEnough));

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.command.batch;
 
-import io.stanchion.raftsm.command.MoveConsumer;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishProto;
@@ -11,6 +10,7 @@ import io.stanchion.raftsm.command.Copy;
 import io.stanchion.raftsm.command.CreateStream;
 import io.stanchion.raftsm.command.DeleteMessage;
 import io.stanchion.raftsm.command.DeleteStream;
+import io.stanchion.raftsm.command.MoveConsumer;
 import io.stanchion.raftsm.command.Publish;
 import io.stanchion.raftsm.command.PurgeStream;
 import io.stanchion.raftsm.command.UpdateStream;

@@ -110,8 +110,10 @@ public final class JetStreamMember extends StoredRow {
 
     /** The record for the successor of a moved consumer. No consumer sequence is used again. */
     JetStreamMemberRecord.Builder recordAfterMove() {
-        long used = Math.max(record.getProgress().getConsumerSeq(), record.getProgress().getReservedConsumerSeq());
-        return record.toBuilder().setProgress(JetStreamProgress.newBuilder().setConsumerSeq(used).setFloorConsumerSeq(used));
+        long used = Math.max(
+                record.getProgress().getConsumerSeq(), record.getProgress().getReservedConsumerSeq());
+        return record.toBuilder()
+                .setProgress(JetStreamProgress.newBuilder().setConsumerSeq(used).setFloorConsumerSeq(used));
     }
 
     SubjectFilter filter() {

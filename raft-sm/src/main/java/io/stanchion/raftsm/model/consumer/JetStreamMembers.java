@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.model.consumer;
 
-import io.stanchion.raftsm.model.ConsumerSeek;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.Refusal;
@@ -18,6 +17,7 @@ import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;
+import io.stanchion.raftsm.model.ConsumerSeek;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.stream.ChannelStream;

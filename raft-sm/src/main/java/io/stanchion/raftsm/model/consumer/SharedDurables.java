@@ -7,7 +7,6 @@ import io.stanchion.proto.bridge.BridgeNames;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
-import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.proto.jetstream.Requester;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
@@ -82,7 +81,8 @@ public final class SharedDurables {
 
     /** Gives a durable that an administrator has moved the member that it had before. */
     public static void move(JetStreamMember former, Consumer moved, EffectCollector out) {
-        JetStreamMembers.of(former.stream()).join(moved, former.recordAfterMove().build(), out);
+        JetStreamMembers.of(former.stream())
+                .join(moved, former.recordAfterMove().build(), out);
     }
 
     /** The durable that a consumer of this name is, or would be; null if it is an ordinary consumer. */

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.store.stream;
 
-import java.util.stream.LongStream;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.SubjectFilter;
@@ -28,6 +27,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,16 +199,19 @@ public final class StreamReader {
      */
     public List<Long> sequences(long id, long from, int count) {
         return Objects.requireNonNullElse(
-                readSnapshot(id, content -> sequences(content, from == 0 ? firstOfNewest(content, count) : from, count)),
+                readSnapshot(
+                        id, content -> sequences(content, from == 0 ? firstOfNewest(content, count) : from, count)),
                 List.of());
     }
 
     private static List<Long> sequences(StreamContent content, long from, int count) {
         List<Long> found = new ArrayList<>();
         for (long next = from; found.size() < count && next <= content.last(); ) {
-            Matches stored = content.matches(SubjectFilter.ALL, next, content.last(), count - found.size(), Work.unlimited());
+            Matches stored =
+                    content.matches(SubjectFilter.ALL, next, content.last(), count - found.size(), Work.unlimited());
             for (int i = 0; i < stored.ranges().ranges(); i++) {
-                LongStream.rangeClosed(stored.ranges().first(i), stored.ranges().last(i)).forEach(found::add);
+                LongStream.rangeClosed(stored.ranges().first(i), stored.ranges().last(i))
+                        .forEach(found::add);
             }
             next = stored.scannedUntil() + 1;
         }

@@ -1,20 +1,16 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.cli.command.option.PositionOptions;
 import io.stanchion.node.cli.command.option.Confirmation;
 import io.stanchion.node.cli.command.option.ConnectionOptions;
 import io.stanchion.node.cli.command.option.LimitOptions;
+import io.stanchion.node.cli.command.option.PositionOptions;
 import io.stanchion.node.cli.command.option.TimeArguments;
-import io.stanchion.node.cli.command.option.UsageErrors;
 import io.stanchion.node.cli.connection.AdminConnection;
 import io.stanchion.node.cli.output.ListTables;
-import io.stanchion.node.cli.output.StreamTables;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.CreateChannelRequest;
 import io.stanchion.proto.admin.DeleteChannelRequest;
-import io.stanchion.proto.admin.DeleteConsumerRequest;
 import io.stanchion.proto.admin.DeleteDurableRequest;
-import io.stanchion.proto.admin.DeleteStreamRequest;
 import io.stanchion.proto.admin.DisconnectRequest;
 import io.stanchion.proto.admin.ExplainRequest;
 import io.stanchion.proto.admin.LimitChannelRequest;
@@ -23,23 +19,18 @@ import io.stanchion.proto.admin.MoveDurableRequest;
 import io.stanchion.proto.admin.OpenRequest;
 import io.stanchion.proto.admin.PeekRequest;
 import io.stanchion.proto.admin.PurgeRequest;
-import io.stanchion.proto.admin.PurgeStreamRequest;
-import io.stanchion.proto.admin.StreamConsumersRequest;
-import io.stanchion.proto.admin.StreamsRequest;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -284,7 +275,10 @@ public final class AdminCommand extends StreamAdminCommand {
                             description = "Needed if several clients have a durable of that name.")
                     String clientId,
             @Mixin Confirmation confirmation) {
-        MoveDurableRequest.Builder move = position.toRequest(commandLine()).setChannel(channel).setName(name).setClientId(clientId);
+        MoveDurableRequest.Builder move = position.toRequest(commandLine())
+                .setChannel(channel)
+                .setName(name)
+                .setClientId(clientId);
         return adminClient().change(AdminRequest.newBuilder().setMoveDurable(move), confirmation);
     }
 

@@ -56,7 +56,11 @@ final class MessageCommands {
         if (message.hasSubject()) {
             out.println("    subject: " + text(message.getSubjectBytes()));
         }
-        message.getHeaders().toStringUtf8().lines().skip(1).filter(line -> !line.isEmpty())
+        message.getHeaders()
+                .toStringUtf8()
+                .lines()
+                .skip(1)
+                .filter(line -> !line.isEmpty())
                 .forEach(line -> out.println("    header: " + text(ByteString.copyFromUtf8(line))));
     }
 

@@ -52,12 +52,7 @@ abstract class StreamAdminCommand {
             @Mixin OutputOptions outputOptions,
             @Parameters(paramLabel = STREAM, arity = "0..1", defaultValue = "", description = STREAM_NAME)
                     String stream) {
-        return adminClient()
-                .show(
-                        streamsCalled(stream),
-                        outputOptions,
-                        "streams",
-                        StreamTables::printStreams);
+        return adminClient().show(streamsCalled(stream), outputOptions, "streams", StreamTables::printStreams);
     }
 
     @Command(
@@ -101,7 +96,9 @@ abstract class StreamAdminCommand {
         LimitStreamRequest change = parsed(() -> limits.forStream(stream));
         AdminRequest.Builder request = AdminRequest.newBuilder().setLimitStream(change);
         boolean canDelete = change.getMaxMsgs() > 0 || change.getMaxBytes() > 0 || change.getMaxAgeMillis() > 0;
-        return canDelete || confirmation.isDryRun() ? adminClient().change(request, confirmation) : adminClient().change(request);
+        return canDelete || confirmation.isDryRun()
+                ? adminClient().change(request, confirmation)
+                : adminClient().change(request);
     }
 
     @Command(

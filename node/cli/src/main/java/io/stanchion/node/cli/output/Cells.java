@@ -17,7 +17,16 @@ final class Cells {
     /** A table of durables or consumers. */
     static Table progressTable(String source, String name, String... more) {
         return table(
-                Stream.of(source, name, ":LAG", ":OLDEST", ":UNACKED", ":NO ACK FOR", ":REDELIVERED", ":EXHAUSTED", "CLIENTS"),
+                Stream.of(
+                        source,
+                        name,
+                        ":LAG",
+                        ":OLDEST",
+                        ":UNACKED",
+                        ":NO ACK FOR",
+                        ":REDELIVERED",
+                        ":EXHAUSTED",
+                        "CLIENTS"),
                 more);
     }
 

@@ -28,10 +28,7 @@ public final class StreamTables {
     }
 
     private static void printTable(List<StreamSummary> streams, PrintWriter out) {
-        Table table = Cells.storageTable("STREAM",
-                ":CONSUMERS",
-                "RETENTION",
-                "SUBJECTS");
+        Table table = Cells.storageTable("STREAM", ":CONSUMERS", "RETENTION", "SUBJECTS");
         for (StreamSummary stream : streams) {
             table.add(
                     StoredStream.qualifiedName(stream.getAccount(), stream.getName()),
@@ -61,8 +58,7 @@ public final class StreamTables {
             out.println("no consumers of JetStream; \"stanchion durables\" lists those of channels");
             return;
         }
-        Table table = Cells.progressTable("STREAM", "CONSUMER",
-                "FILTER");
+        Table table = Cells.progressTable("STREAM", "CONSUMER", "FILTER");
         for (StreamConsumerSummary consumer : reply.getStreamConsumersList()) {
             table.add(
                     StoredStream.qualifiedName(consumer.getAccount(), consumer.getStream()),

@@ -1,31 +1,29 @@
 package io.stanchion.node.admin.stream;
 
-import io.stanchion.node.admin.PositionChange;
-import io.stanchion.node.admin.LimitsChange;
-import io.stanchion.node.admin.EffectiveLimits;
-import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.proto.admin.MoveConsumerRequest;
-import io.stanchion.proto.admin.LimitStreamRequest;
-import io.stanchion.proto.AccountLimits;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.node.admin.AdminException;
-import io.stanchion.node.admin.HumanFormat;
+import io.stanchion.node.admin.EffectiveLimits;
+import io.stanchion.node.admin.LimitsChange;
+import io.stanchion.node.admin.PositionChange;
+import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.DeleteConsumerRequest;
 import io.stanchion.proto.admin.DeleteStreamRequest;
+import io.stanchion.proto.admin.LimitStreamRequest;
+import io.stanchion.proto.admin.MoveConsumerRequest;
 import io.stanchion.proto.admin.PurgeStreamRequest;
 import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
-import java.util.List;
 
 /**
  * The admin operations that change or delete streams, their messages and their consumers. They need no login to the account, and also work while
@@ -124,7 +122,8 @@ public final class StreamCommands {
         if (request.hasMaxAgeMillis()) {
             long nanos = LimitsChange.nanos(request.getMaxAgeMillis());
             if (nanos > 0 && request.getMaxAgeMillis() < AGE_MILLIS_MIN) {
-                throw new AdminException(Refused.INVALID, "max_age must be at least " + AGE_MILLIS_MIN + "ms; 0 is unlimited");
+                throw new AdminException(
+                        Refused.INVALID, "max_age must be at least " + AGE_MILLIS_MIN + "ms; 0 is unlimited");
             }
             config.setMaxAgeNanos(nanos);
             if (nanos > 0) { // otherwise the next update of a client would be invalid

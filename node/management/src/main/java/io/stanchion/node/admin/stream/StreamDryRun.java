@@ -1,24 +1,24 @@
 package io.stanchion.node.admin.stream;
 
-import io.stanchion.proto.admin.MoveConsumerRequest;
-import io.stanchion.proto.admin.LimitStreamRequest;
-import io.stanchion.node.admin.LimitsDryRun;
-import io.stanchion.node.admin.HumanFormat;
-import java.util.StringJoiner;
-import java.time.Instant;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.node.admin.DryRun;
+import io.stanchion.node.admin.HumanFormat;
+import io.stanchion.node.admin.LimitsDryRun;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.DeleteConsumerRequest;
 import io.stanchion.proto.admin.DeleteStreamRequest;
+import io.stanchion.proto.admin.LimitStreamRequest;
+import io.stanchion.proto.admin.MoveConsumerRequest;
 import io.stanchion.proto.admin.PurgeStreamRequest;
 import io.stanchion.proto.admin.StreamConsumerSummary;
 import io.stanchion.proto.admin.StreamConsumersRequest;
 import io.stanchion.proto.admin.StreamSummary;
 import io.stanchion.proto.admin.StreamsRequest;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.StringJoiner;
 
 /** Says what the requests of {@link StreamCommands} would do, and binds each to the stream that it describes. See {@link DryRun}. */
 public record StreamDryRun(DryRun.Cluster cluster) {
@@ -58,7 +58,8 @@ public record StreamDryRun(DryRun.Cluster cluster) {
         StreamSummary stream = find(limits.getStream());
         limits.setStreamId(stream.getStreamId());
         StringJoiner text = new StringJoiner(" ");
-        text.add("This changes the limits of %s, which stores %s.".formatted(title(stream), count(stream.getMessages(), "message")));
+        text.add("This changes the limits of %s, which stores %s."
+                .formatted(title(stream), count(stream.getMessages(), "message")));
         if (limits.getMaxAgeMillis() > 0) {
             text.add(LimitsDryRun.ofAge(limits.getMaxAgeMillis()));
         }
@@ -94,7 +95,9 @@ public record StreamDryRun(DryRun.Cluster cluster) {
                         title(stream),
                         target,
                         count(consumer.getLag(), "message"),
-                        stream.getRetention().equals("limits") ? "" : ", and are deleted unless another consumer needs them");
+                        stream.getRetention().equals("limits")
+                                ? ""
+                                : ", and are deleted unless another consumer needs them");
     }
 
     private StreamConsumerSummary find(StreamSummary stream, String consumer) throws IOException {

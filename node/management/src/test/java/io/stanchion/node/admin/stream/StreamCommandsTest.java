@@ -1,15 +1,15 @@
 package io.stanchion.node.admin.stream;
 
-import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.proto.admin.LimitStreamRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.DeleteStreamRequest;
+import io.stanchion.proto.admin.LimitStreamRequest;
 import io.stanchion.proto.admin.PurgeStreamRequest;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PurgeProgress;
 import io.stanchion.proto.stream.StreamReply;
 import java.util.ArrayDeque;
@@ -69,13 +69,19 @@ class StreamCommandsTest {
         LimitStreamRequest.Builder request = LimitStreamRequest.newBuilder().setStream("S");
 
         assertThatThrownBy(() -> commands.limit(request.build())).hasMessage("specify the limits to set");
-        assertThatThrownBy(() -> commands.limit(request.setMaxAgeMillis(99).build())).hasMessageContaining("at least 100ms");
+        assertThatThrownBy(() -> commands.limit(request.setMaxAgeMillis(99).build()))
+                .hasMessageContaining("at least 100ms");
         assertThat(commands.limit(request.setMaxMsgs(0).setMaxAgeMillis(1_000).build()))
-                .isEqualTo("set limits of stream A/S: max_msgs is unlimited instead of 10 and max_age is 1s instead of unlimited");
+                .isEqualTo(
+                        "set limits of stream A/S: max_msgs is unlimited instead of 10 and max_age is 1s instead of unlimited");
 
         long second = TimeUnit.SECONDS.toNanos(1);
         assertThat(appended)
                 .extracting(command -> command.getStream().getUpdate())
-                .containsExactly(before.toBuilder().setMaxMsgs(-1).setMaxAgeNanos(second).setDuplicateWindowNanos(second).build());
+                .containsExactly(before.toBuilder()
+                        .setMaxMsgs(-1)
+                        .setMaxAgeNanos(second)
+                        .setDuplicateWindowNanos(second)
+                        .build());
     }
 }

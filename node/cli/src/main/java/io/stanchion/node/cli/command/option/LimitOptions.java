@@ -1,9 +1,7 @@
 package io.stanchion.node.cli.command.option;
 
-import picocli.CommandLine.Mixin;
 import io.stanchion.node.admin.EffectiveLimits;
 import io.stanchion.node.cli.output.Table;
-import io.stanchion.node.config.syntax.Sizes;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.ChannelInfo;
 import io.stanchion.proto.admin.LimitChannelRequest;
@@ -11,8 +9,8 @@ import io.stanchion.proto.admin.LimitsInfo;
 import io.stanchion.proto.admin.PatternInfo;
 import java.io.PrintWriter;
 import java.util.Map;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code stanchion limit-channel}, and what it shows without them. */
@@ -34,10 +32,7 @@ public final class LimitOptions {
 
     /** Whether the operator only wants to see the limits. */
     public boolean areMissing() {
-        return messages.areMissing()
-                && inactivity == null
-                && subscriptions == null
-                && !isReset;
+        return messages.areMissing() && inactivity == null && subscriptions == null && !isReset;
     }
 
     /** @throws IllegalArgumentException with a sentence about an option that cannot be understood */

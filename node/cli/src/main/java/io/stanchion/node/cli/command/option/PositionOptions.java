@@ -29,11 +29,17 @@ public final class PositionOptions {
      * @throws CommandLine.ParameterException unless exactly one position is given
      */
     public MoveDurableRequest.Builder toRequest(CommandLine command) {
-        if (Stream.of(sequence > 0, time != null, isToStart, isToEnd).filter(isSet -> isSet).count() != 1) {
-            throw UsageErrors.error(command, "specify where it continues: --to SEQUENCE, --to-time TIME, --to-start or --to-end");
+        if (Stream.of(sequence > 0, time != null, isToStart, isToEnd)
+                        .filter(isSet -> isSet)
+                        .count()
+                != 1) {
+            throw UsageErrors.error(
+                    command, "specify where it continues: --to SEQUENCE, --to-time TIME, --to-start or --to-end");
         }
-        MoveDurableRequest.Builder move =
-                MoveDurableRequest.newBuilder().setToSequence(sequence).setToStart(isToStart).setToEnd(isToEnd);
+        MoveDurableRequest.Builder move = MoveDurableRequest.newBuilder()
+                .setToSequence(sequence)
+                .setToStart(isToStart)
+                .setToEnd(isToEnd);
         if (time != null) {
             new TimeArguments(command).setTime(move, time);
         }
