@@ -23,6 +23,7 @@ import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.DeleteStreamProto;
+import io.stanchion.proto.stream.MoveConsumerProto;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.PurgeProto;
@@ -156,6 +157,9 @@ final class JetStreamScript implements JetStreamSink {
             case "delete" -> apply(command.setDeleteMessage(Long.parseLong(argument)));
             case "purge" -> apply(command.setPurge(PurgeProto.newBuilder().setKeep(number(options, "keep", 0))));
             case "remove" -> apply(command.setDelete(DeleteStreamProto.getDefaultInstance()));
+            case "move" ->
+                apply(command.setMoveConsumer(
+                        MoveConsumerProto.newBuilder().setName(argument).setSequence(number(options, "seq", 0))));
             case "show" -> show(state.get().streams().get(ACCOUNT, stream));
             case "streams" ->
                 state.get().streams().all().stream()
