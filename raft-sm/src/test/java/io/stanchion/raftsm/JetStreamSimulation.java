@@ -232,6 +232,11 @@ final class JetStreamSimulation {
     }
 
     private void changeFilterSometimes(Client client) {
+        if (random.nextBoolean() && report == null) {
+            pull(client);
+            leader.runUntilIdle();
+            beginReport().accept(true);
+        }
         ConsumerConfig.Builder config =
                 client.config.toBuilder().clearFilterSubjects().addAllFilterSubjects(pick(FILTERS));
         if (random.nextInt(3) == 0
@@ -411,8 +416,10 @@ final class JetStreamSimulation {
         }
     }
 
-    /** A leader that stays, and clients that acknowledge: in the end everybody has everything, and retention has removed it. */
+    /** A leader that stays, and new clients that acknowledge: in the end everybody has everything, and retention has removed it. */
     private void finish() {
+        failOverSometimes();
+        clients.values().forEach(client -> client.unacknowledged.clear());
         leader.hasTimeToMatch = true;
         if (report != null) {
             report.accept(true);

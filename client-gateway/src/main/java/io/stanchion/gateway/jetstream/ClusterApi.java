@@ -7,17 +7,19 @@ import io.stanchion.gateway.jetstream.json.Json;
 import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.gateway.jetstream.reply.Headers;
 import io.stanchion.proto.AccountLimits;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.jetstream.AccountQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.StepDownQuery;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The API requests about the account and the cluster. Runs on the thread {@code jetstream-api}. */
 final class ClusterApi {
     record StepDownRequest(@Nullable Preference placement) {}
 
-    record Preference(String preferred) {}
+    record Preference(String preferred, String cluster, List<String> tags) {}
 
     private ClusterApi() {}
 
@@ -42,6 +44,11 @@ final class ClusterApi {
         Preference placement = FlatJson.isJson(call.body())
                 ? Json.read(call.body(), StepDownRequest.class).placement()
                 : null;
+        ApiException.refuseIf(
+                placement != null
+                        && !(placement.cluster().isEmpty() && placement.tags().isEmpty()),
+                JetStreamError.NOT_SUPPORTED,
+                "a step-down to a cluster or a tag");
         StepDownQuery.Builder query = StepDownQuery.newBuilder()
                 .setConsumer(call.consumer())
                 .setPreferred(placement == null ? "" : placement.preferred());

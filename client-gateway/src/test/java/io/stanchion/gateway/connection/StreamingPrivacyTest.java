@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.access.StreamingPrivacy;
+import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
-import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.Router;
@@ -26,47 +26,8 @@ class StreamingPrivacyTest {
 
     @BeforeEach
     void serve() {
-        router.guardWith(new StreamingGuard() {
-            @Override
-            public List<Subject> requests() {
-                return List.of(Subject.of("_STAN.pub.>"));
-            }
-
-            @Override
-            public boolean isRequest(Subject subject) {
-                return subject.startsWith(Subject.of("_STAN.pub."));
-            }
-
-            @Override
-            public boolean isAck(Subject subject) {
-                return false;
-            }
-
-            @Override
-            public boolean hasSession(Login login, String inboxPrefix) {
-                return false;
-            }
-
-            @Override
-            public boolean mayPublish(Permissions user, String channel) {
-                return user.areAll();
-            }
-
-            @Override
-            public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
-                return user.areAll();
-            }
-
-            @Override
-            public boolean allowsDelivery(Permissions permissions, Recipient recipient) {
-                return !recipient.channel().equals("revoked");
-            }
-
-            @Override
-            public Subject exclusiveSubject() {
-                return Subject.of("_STAN.discover.test");
-            }
-        });
+        router.guardWith(
+                new FixedStreamingGuard(List.of(Subject.of("_STAN.pub.>")), Subject.of("_STAN.discover.test")));
     }
 
     private static Login login(String user) {

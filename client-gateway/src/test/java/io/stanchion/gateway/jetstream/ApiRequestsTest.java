@@ -16,12 +16,15 @@ import io.stanchion.gateway.jetstream.config.Transform;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.ReplicaInfo;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.stream.PurgeProgress;
 import io.stanchion.proto.stream.StreamReply;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +82,8 @@ class ApiRequestsTest {
             STREAM.PURGE.S      | {'filter':'\\ud800'}                                              | not valid Unicode
             STREAM.MSG.GET.S    | {'seq':1,'batch':2}                                               | batch is not supported
             STREAM.PURGE.S      | {'keep':-1}                                                       | invalid JSON
+            STREAM.LEADER.STEPDOWN.S | {'placement':{'tags':['a']}}                                 | a cluster or a tag is not supported
+            CONSUMER.CREATE.S   | {'stream_name':'S','config':{'sourcing':true}}                    | sourcing is not supported
             CONSUMER.PAUSE.S.C  | {}                                                                | CONSUMER.PAUSE is not supported
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'priority_groups':['a']}}            | priority_groups is not supported
             CONSUMER.CREATE.S   | {'stream_name':'S','config':{'pause_until':'2999-01-01T00:00:00Z'}} | pause_until is not supported
@@ -94,6 +99,28 @@ class ApiRequestsTest {
         assertThat(js.calls).isEmpty();
         assertThat(js.service.errors()).isOne();
         assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            3 | {}                              |
+            3 | {'cluster':'east','tags':[]}    |
+            3 | {'cluster':'west'}              | the name of this cluster is
+            3 | {'cluster':'east','tags':['a']} | tags not matched ['a']
+            1 | {'cluster':'west','tags':['a']} |
+            """)
+    void shouldRefuseAPlacementThatTheClusterDoesNotSatisfy(int nodes, String placement, String reason) {
+        js.cluster = ClusterInfo.newBuilder()
+                .setName("east")
+                .addAllReplicas(Collections.nCopies(nodes - 1, ReplicaInfo.getDefaultInstance()))
+                .build();
+
+        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','placement':" + placement + "}");
+
+        assertThat(js.commands).hasSize(reason == null ? 1 : 0);
+        if (reason != null) {
+            assertThat(js.answer()).contains("'err_code':10005", "no suitable peers for placement, " + reason);
+        }
     }
 
     @Test
@@ -234,15 +261,15 @@ class ApiRequestsTest {
 
     @Test
     void shouldHoldBackTheFurtherCommandsOfOneUserOnly() {
-        for (int i = 0; i < CommandQueue.IN_LOG_MAX + 2; i++) {
+        for (int i = 0; i < CommandQueue.PER_USER_MAX + 2; i++) {
             js.ask("$JS.API.STREAM.PURGE.S" + i, "");
         }
         js.send(JetStreamFixture.user("ann", ">", ">"), "$JS.API.STREAM.PURGE.T", INBOX, "", "");
         js.applied(StreamReply.newBuilder());
 
-        assertThat(js.commands.subList(CommandQueue.IN_LOG_MAX, js.commands.size()))
+        assertThat(js.commands.subList(CommandQueue.PER_USER_MAX, js.commands.size()))
                 .extracting(command -> command.getStream().getName())
-                .containsExactly("T", "S" + CommandQueue.IN_LOG_MAX);
+                .containsExactly("T", "S" + CommandQueue.PER_USER_MAX);
     }
 
     @Test

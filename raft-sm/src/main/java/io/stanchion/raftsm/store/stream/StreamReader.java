@@ -27,6 +27,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,6 +192,47 @@ public final class StreamReader {
         return Objects.requireNonNullElse(read(id, content -> content.firstSince(timestampNanos)), 0L);
     }
 
+    /**
+     * The sequences of up to {@code count} stored messages, in ascending order; none without the stream.
+     *
+     * @param from 0 for the newest messages
+     */
+    public List<Long> sequences(long id, long from, int count) {
+        return Objects.requireNonNullElse(
+                readSnapshot(
+                        id, content -> sequences(content, from == 0 ? firstOfNewest(content, count) : from, count)),
+                List.of());
+    }
+
+    private static List<Long> sequences(StreamContent content, long from, int count) {
+        List<Long> found = new ArrayList<>();
+        for (long next = from; found.size() < count && next <= content.last(); ) {
+            Matches stored =
+                    content.matches(SubjectFilter.ALL, next, content.last(), count - found.size(), Work.unlimited());
+            for (int i = 0; i < stored.ranges().ranges(); i++) {
+                LongStream.rangeClosed(stored.ranges().first(i), stored.ranges().last(i))
+                        .forEach(found::add);
+            }
+            next = stored.scannedUntil() + 1;
+        }
+        return found;
+    }
+
+    /** A binary search, because holes can have any length. */
+    private static long firstOfNewest(StreamContent content, int count) {
+        long low = content.first();
+        long high = content.last();
+        while (low < high) {
+            long middle = high - (high - low) / 2;
+            if (sequences(content, middle, count).size() == count) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
     /** Gives the sequence of a stored message, 0, or {@link Work#UNFINISHED}. */
     @FunctionalInterface
     private interface Search {
@@ -263,7 +305,7 @@ public final class StreamReader {
 
     // Queries of the caller. The results are null if there is no such stream.
 
-    /** Runs a query between two entries. It holds up apply, so its {@link Work} must be bounded. */
+    /** Runs a query between two entries. It blocks apply, so its {@link Work} must be bounded. */
     public <T> @Nullable T read(long id, Function<StreamContent, T> query) {
         return query(() -> state.streams().byId(id), stream -> query.apply(stream.content()));
     }

@@ -1,7 +1,7 @@
 package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.admin.stream.JetStreamView;
 import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.stream.StoredStream;
@@ -108,6 +108,11 @@ public record NodeJetStreamView(
     }
 
     @Override
+    public List<Long> sequences(long streamId, long from, int count) {
+        return machine.streams().sequences(streamId, from, count);
+    }
+
+    @Override
     public ClusterInfo cluster() {
         return node == null ? ClusterInfo.getDefaultInstance() : node.cluster();
     }
@@ -122,7 +127,7 @@ public record NodeJetStreamView(
     }
 
     @Override
-    public StreamTraffic traffic() {
-        return node == null ? new StreamTraffic() : node.traffic();
+    public MessageCounters traffic() {
+        return node == null ? new MessageCounters() : node.traffic();
     }
 }
