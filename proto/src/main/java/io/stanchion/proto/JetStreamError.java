@@ -59,6 +59,11 @@ public enum JetStreamError {
     // Channels of NATS Streaming
     CHANNEL_NOT_PERMITTED(10003, 30, 400, "permissions violation for this channel or client ID of NATS Streaming"),
     DURABLE_OF_ANOTHER_USER(10003, 31, 400, "this durable of NATS Streaming belongs to another user"),
+    SUBJECTS_OF_CHANNELS(
+            10003,
+            32,
+            400,
+            "permissions violation: jetstream.expose includes subjects of this stream, so the user needs the permission to publish and to subscribe to these channels of NATS Streaming"),
     CHANNEL_IN_USE(10050, 30, 500, "clients of NATS Streaming are subscribed to this stream; stop them first"),
     CHANNEL_FIELD_NOT_SUPPORTED(10052, 30, 500, "the stream of a NATS Streaming channel can not change {}"),
     CHANNEL_LIMIT_EXCEEDED(

@@ -64,7 +64,11 @@ public final class StanErrors {
             case DATABASE_COMMIT_UNKNOWN ->
                 "stan: the SQL database is unavailable, the message may be stored when it is back";
             case DATABASE_UNAVAILABLE -> "stan: the SQL database is unavailable, nothing can be published";
-            case IN_USE -> "in use by " + String.join(", ", refusal.getArgumentsList());
+            case IN_USE ->
+                "in use by "
+                        + (refusal.getArgumentsCount() == 0
+                                ? "JetStream"
+                                : String.join(", ", refusal.getArgumentsList()));
             case TOO_LARGE -> TOO_LARGE;
             case TOO_MANY_SESSIONS -> "stan: too many clients are connected";
             case TOO_MANY_SESSIONS_OF_SOURCE ->

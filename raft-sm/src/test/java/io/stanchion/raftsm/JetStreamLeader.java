@@ -96,9 +96,14 @@ final class JetStreamLeader implements JetStreamSink {
 
     /** Begins the present term of the log. */
     JetStreamLeader(StreamLog log, Consumer<Sent> clients) {
+        this(log, clients, new Dispatchers(log.term, () -> log.nowNanos, new NoSubscribers(), DeliveryLimit.NONE));
+    }
+
+    /** @param dispatchers of that term, which have not begun */
+    JetStreamLeader(StreamLog log, Consumer<Sent> clients, Dispatchers dispatchers) {
         this.log = log;
         this.clients = clients;
-        dispatchers = new Dispatchers(log.term, () -> log.nowNanos, new NoSubscribers(), DeliveryLimit.NONE);
+        this.dispatchers = dispatchers;
         consumers = new JetStreamConsumers(dispatchers, log.term, () -> log.nowNanos, this);
         apply(CommandProto.newBuilder()
                 .setBeginTerm(BeginTermProto.newBuilder().setTerm(log.term))
@@ -133,8 +138,8 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     private void perform(Effect effect) {
+        Scenario.follow(effect, dispatchers);
         if (effect instanceof Effect.TermBegun begun) {
-            dispatchers.begin(begun.deliveredUntilNanos(), begun.consumers());
             consumers.begin(begun.deliveredUntilNanos());
         } else if (effect instanceof Effect.JetStreamMemberChanged changed) {
             consumers.onMember(changed.consumer(), changed.member(), changed.isCreated());

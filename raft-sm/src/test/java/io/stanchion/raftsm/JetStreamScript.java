@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  * js create S s.&gt; retention=workqueue        a stream; js update takes the same, and max-msgs=3, sealed=true
  * js publish orders orders id=a expect=3      one message, to a stream and a subject
  * js delete orders 2 / js purge orders keep=1 / js remove orders
- * js show orders / js streams
+ * js show orders account=LAB / js streams    any line takes an account
  * js put orders C ack=none max-pending=2      a durable consumer; js drop orders C deletes it
  * js pull orders C 2 user=bob                 a pull that waits for ever
  * js ack orders C 1,3 / js info orders C
@@ -84,6 +84,9 @@ final class JetStreamScript implements JetStreamSink {
     private final JetStreamConsumers consumers;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Map<Long, Long> timers = new TreeMap<>();
+
+    /** Of the present line. */
+    private String account = ACCOUNT;
 
     /** @param log applies a command, and passes its effects to the leader */
     JetStreamScript(
@@ -143,8 +146,9 @@ final class JetStreamScript implements JetStreamSink {
                 .forEach(pair -> options.put(pair[0], pair[1]));
         String stream = words.size() > 1 ? words.get(1) : "";
         String argument = words.size() > 2 ? words.get(2) : "";
+        account = options.getOrDefault("account", ACCOUNT);
         StreamCommand.Builder command =
-                StreamCommand.newBuilder().setAccount(ACCOUNT).setName(stream);
+                StreamCommand.newBuilder().setAccount(account).setName(stream);
         ConsumerRequest.Builder request = ConsumerRequest.newBuilder()
                 .setStream(stream)
                 .setConsumer(argument)
@@ -156,7 +160,7 @@ final class JetStreamScript implements JetStreamSink {
             case "delete" -> apply(command.setDeleteMessage(Long.parseLong(argument)));
             case "purge" -> apply(command.setPurge(PurgeProto.newBuilder().setKeep(number(options, "keep", 0))));
             case "remove" -> apply(command.setDelete(DeleteStreamProto.getDefaultInstance()));
-            case "show" -> show(state.get().streams().get(ACCOUNT, stream));
+            case "show" -> show(state.get().streams().get(account, stream));
             case "streams" ->
                 state.get().streams().all().stream()
                         .map(each -> each.config().getName())
@@ -166,7 +170,7 @@ final class JetStreamScript implements JetStreamSink {
             case "drop" ->
                 apply(CommandProto.newBuilder()
                         .setDeleteConsumer(DeleteConsumerProto.newBuilder()
-                                .setAccount(ACCOUNT)
+                                .setAccount(account)
                                 .setStream(stream)
                                 .setName(argument)));
             case "pull" -> request(request.setPull(PullRequest.newBuilder().setBatch(Long.parseLong(words.get(3)))));
@@ -207,9 +211,9 @@ final class JetStreamScript implements JetStreamSink {
                 .addConditions(conditions);
     }
 
-    private static PutConsumerProto.Builder put(String stream, String name, Map<String, String> options) {
+    private PutConsumerProto.Builder put(String stream, String name, Map<String, String> options) {
         return PutConsumerProto.newBuilder()
-                .setAccount(ACCOUNT)
+                .setAccount(account)
                 .setStream(stream)
                 .setName(name)
                 .setConfig(ConsumerConfig.newBuilder()
@@ -249,7 +253,7 @@ final class JetStreamScript implements JetStreamSink {
 
     private String request(ConsumerRequest.Builder request) {
         consumers.onRequest(
-                ACCOUNT, request.build(), reply -> sent.append(reply.getNoResponders() ? " | no responders" : ""));
+                account, request.build(), reply -> sent.append(reply.getNoResponders() ? " | no responders" : ""));
         return "ok";
     }
 
@@ -266,7 +270,7 @@ final class JetStreamScript implements JetStreamSink {
     private String info(String stream, String consumer) {
         List<QueryReply> replies = new ArrayList<>();
         consumers.query(
-                ACCOUNT,
+                account,
                 Query.newBuilder()
                         .setStream(stream)
                         .setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer))

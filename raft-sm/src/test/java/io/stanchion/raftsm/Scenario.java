@@ -212,6 +212,12 @@ final class Scenario {
 
     /** What a leader does with the effects that concern deliveries. */
     private void follow(Effect effect) {
+        follow(effect, leader);
+        jetStream.follow(effect);
+    }
+
+    /** The part of that which is not about consumers of JetStream. */
+    static void follow(Effect effect, Dispatchers leader) {
         if (effect instanceof Effect.TermBegun taken) {
             leader.begin(taken.deliveredUntilNanos(), taken.consumers());
         } else if (effect instanceof Effect.MemberChanged changed) {
@@ -231,7 +237,6 @@ final class Scenario {
         } else if (effect instanceof Effect.MessagesDeleted deleted) {
             new SkippedMessages(leader).onDeleted(deleted.channelId(), deleted.deleted());
         }
-        jetStream.follow(effect);
     }
 
     /** What the leader has sent. It also starts whom it should, and reports. */

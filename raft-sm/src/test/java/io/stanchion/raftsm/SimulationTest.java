@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 final class SimulationTest {
     private static final int SEEDS = 1000;
     private static final int JETSTREAM_SEEDS = 150;
+    private static final int BRIDGE_SEEDS = 20;
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
 
     @Test
@@ -17,6 +18,11 @@ final class SimulationTest {
     @Test
     void shouldKeepThePromisesOfJetStreamConsumersWhateverHappens() {
         Seeds.of(JETSTREAM_SEEDS).forEach(seed -> run(seed, () -> new JetStreamSimulation(seed).run()));
+    }
+
+    @Test
+    void shouldKeepThePromisesOfBothProtocolsOnOneChannelWhateverHappens() {
+        Seeds.of(BRIDGE_SEEDS).forEach(seed -> run(seed, () -> new BridgeSimulation(seed).run()));
     }
 
     private static void run(long seed, Runnable simulation) {

@@ -36,7 +36,7 @@ final class StreamLog {
     final TreeMap<Long, Stored> published = new TreeMap<>();
 
     private final MemoryStore store = new MemoryStore();
-    private final MachineState state = store.restore();
+    private MachineState state = store.restore();
     private final List<Replica> replicas = new ArrayList<>();
     private long index;
 
@@ -86,6 +86,15 @@ final class StreamLog {
                         .setStream(STREAM)
                         .setName(name))
                 .build();
+    }
+
+    MachineState state() {
+        return state;
+    }
+
+    /** The leader's machine is built from its rows. */
+    void restart() {
+        state = store.restore();
     }
 
     StreamContent content() {

@@ -40,6 +40,11 @@ public interface StreamingGuard {
         }
 
         @Override
+        public boolean mayUseAll(Permissions user, Subject channels) {
+            return user.areAll();
+        }
+
+        @Override
         public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
             return user.areAll();
         }
@@ -70,6 +75,9 @@ public interface StreamingGuard {
 
     /** The same for reading, in this queue group; empty for none. */
     boolean maySubscribe(Permissions user, String channel, String queueGroup);
+
+    /** Whether the permissions of NATS Streaming alone let a user publish and subscribe to all channels that match this pattern. */
+    boolean mayUseAll(Permissions user, Subject channels);
 
     /** The subject of connect requests, if no other streaming server may answer there; null for a partition. */
     @Nullable

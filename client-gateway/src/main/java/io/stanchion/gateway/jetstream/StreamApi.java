@@ -35,9 +35,7 @@ final class StreamApi {
 
     static void create(ApiCall call) throws ApiException {
         StreamConfig config = rules(call).forCreate(call.stream(), StreamConfigJson.read(call.body()));
-        ApiException.refuseIf(
-                !call.context().service().channelAccess().mayCreate(call.channelPermissions(), config),
-                JetStreamError.CHANNEL_NOT_PERMITTED);
+        checkChannels(call, config);
         call.append(
                 StreamCommand.newBuilder().setCreate(config),
                 reply -> call.afterCatalogUpdate(updated -> {
@@ -50,6 +48,7 @@ final class StreamApi {
 
     static void update(ApiCall call) throws ApiException {
         StreamConfig config = rules(call).forUpdate(call.stream(), StreamConfigJson.read(call.body()));
+        checkChannels(call, config);
         call.append(
                 StreamCommand.newBuilder().setUpdate(config),
                 reply -> call.afterCatalogUpdate(updated -> {
@@ -66,6 +65,12 @@ final class StreamApi {
                     advise(call, Advisory.Kind.STREAM_DELETED);
                     call.respond(Success.TRUE);
                 }));
+    }
+
+    private static void checkChannels(ApiCall call, StreamConfig config) throws ApiException {
+        ApiException.refuseIf(
+                !call.context().service().channelAccess().mayConfigure(call.channelPermissions(), config),
+                JetStreamError.SUBJECTS_OF_CHANNELS);
     }
 
     private static StreamRules rules(ApiCall call) {

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.service;
 
+import io.stanchion.gateway.core.Subject;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What JetStream has made of the channels of one account, as far as this node knows. Names are without the account. Thread-safe. */
@@ -9,6 +11,11 @@ public interface ExposedChannels {
         @Override
         public boolean isExposed(String channel) {
             return false;
+        }
+
+        @Override
+        public List<Subject> exposedWithin(Subject pattern) {
+            return List.of();
         }
 
         @Override
@@ -29,6 +36,9 @@ public interface ExposedChannels {
 
     /** Whether JetStream can use this channel, or could once it exists. */
     boolean isExposed(String channel);
+
+    /** The patterns of those channels that match this pattern, and that {@code jetstream.expose} includes. */
+    List<Subject> exposedWithin(Subject pattern);
 
     /** The stream of JetStream that has the messages of this channel; null unless the channel is a view, or would be one. */
     @Nullable

@@ -89,6 +89,11 @@ final class ServiceGuard implements StreamingGuard {
     }
 
     @Override
+    public boolean mayUseAll(Permissions user, Subject channels) {
+        return authorizer.mayUseAll(user, channels);
+    }
+
+    @Override
     public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
         return authorizer.maySubscribe(user, channel, queueGroup);
     }

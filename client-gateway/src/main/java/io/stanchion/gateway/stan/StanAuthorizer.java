@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.service.ExposedChannels;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,9 @@ final class StanAuthorizer {
 
     /** An exposed channel stores the messages of its subject. A subscription to a view is like a consumer with that filter. */
     private boolean mayReadInJetStream(Permissions user, String channel) {
-        if (!exposed.isExposed(channel)) {
+        if (deniesOriginOf(user.subscribe(), channel)) {
+            return false;
+        } else if (!exposed.isExposed(channel)) {
             return true;
         }
         String stream = exposed.viewedStream(channel);
@@ -84,10 +87,21 @@ final class StanAuthorizer {
                         || user.publish().permits(Subject.of("$JS.API.CONSUMER.CREATE." + stream + ".*." + channel)));
     }
 
+    /** Whether the dead letters in this channel can be copies of messages whose subject is denied. */
+    private boolean deniesOriginOf(SubjectRules rules, String channel) {
+        return !rules.deny().isEmpty()
+                && deadLetters.of(channel).stream()
+                        .flatMap(origin -> exposed.exposedWithin(Subject.of(origin)).stream())
+                        .anyMatch(origin -> deniesByName(rules, origin));
+    }
+
     /** A denial of all subjects only says that the user has no use for plain NATS. */
     private static boolean deniesByName(SubjectRules rules, Subject subject) {
         for (SubjectRules.Entry entry : rules.deny()) {
-            if (!entry.pattern().equals(EVERYTHING) && entry.pattern().matches(subject)) {
+            if (!entry.pattern().equals(EVERYTHING)
+                    && (subject.isLiteral()
+                            ? entry.pattern().matches(subject)
+                            : SubjectMapping.overlap(entry.pattern(), subject) != null)) {
                 return true;
             }
         }
@@ -108,6 +122,18 @@ final class StanAuthorizer {
                 && (rules.deny().isEmpty()
                         || deadLetters.of(channel).stream()
                                 .noneMatch(origin -> rules.deniesAnyOf(Subject.of(origin), group)));
+    }
+
+    boolean mayUseAll(Permissions user, Subject pattern) {
+        ChannelPermissions channels = user.channels();
+        return channels == null
+                ? permitsAll(user.publish(), Subject.of(publishes + pattern))
+                        && user.publish().permits(subscribes)
+                : permitsAll(channels.publish(), pattern) && permitsAll(channels.subscribe(), pattern);
+    }
+
+    private static boolean permitsAll(SubjectRules rules, Subject pattern) {
+        return rules.permits(pattern) && !rules.deniesAnyOf(pattern, null);
     }
 
     static boolean mayUse(Permissions user, String clientId) {

@@ -53,6 +53,11 @@ class StreamingPrivacyTest {
             }
 
             @Override
+            public boolean mayUseAll(Permissions user, Subject channels) {
+                return false;
+            }
+
+            @Override
             public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
                 return user.areAll();
             }

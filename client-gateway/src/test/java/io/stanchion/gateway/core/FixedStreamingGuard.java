@@ -31,6 +31,11 @@ public record FixedStreamingGuard(List<Subject> requests, Subject exclusiveSubje
     }
 
     @Override
+    public boolean mayUseAll(Permissions user, Subject channels) {
+        return user.areAll();
+    }
+
+    @Override
     public boolean maySubscribe(Permissions user, String channel, String queueGroup) {
         return user.areAll();
     }

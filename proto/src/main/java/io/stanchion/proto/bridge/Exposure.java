@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.JetStreamSettings;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -13,15 +14,17 @@ public final class Exposure {
     private final String homeAccount;
 
     /** By the name of the account. */
+    private final Map<String, List<String>> patterns;
+
     private final Map<String, SubjectFilter> filters = new TreeMap<>();
 
     public Exposure(JetStreamSettings settings) {
         homeAccount = settings.getHomeAccount();
-        settings.getExposeList().stream()
+        patterns = settings.getExposeList().stream()
                 .map(QualifiedName::of)
                 .collect(Collectors.groupingBy(
-                        this::accountOf, Collectors.mapping(QualifiedName::name, Collectors.toList())))
-                .forEach((account, patterns) -> filters.put(account, SubjectFilter.of(patterns)));
+                        this::accountOf, Collectors.mapping(QualifiedName::name, Collectors.toList())));
+        patterns.forEach((account, ofAccount) -> filters.put(account, SubjectFilter.of(ofAccount)));
     }
 
     /** The name under which JetStream knows the account of a channel. */
@@ -37,6 +40,10 @@ public final class Exposure {
     /** Whether any channel of this account is exposed. */
     public boolean includesAnyOf(String account) {
         return filters.containsKey(account);
+    }
+
+    public List<String> patternsOf(String account) {
+        return patterns.getOrDefault(account, List.of());
     }
 
     public boolean includes(String account, String channel) {

@@ -10,6 +10,7 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Subscription;
+import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 import java.util.Collection;
 import java.util.List;
 
@@ -18,7 +19,7 @@ import java.util.List;
  * creates another channel of the same name.
  *
  * @param channelId as in {@link PurgeChannel}
- * @param force whether to delete the channel even if clients subscribe to it
+ * @param force whether to delete the channel even if clients subscribe to it, or JetStream has a position in it
  */
 public record DeleteChannel(String channel, long channelId, boolean force) implements Command {
     @Override
@@ -28,7 +29,7 @@ public record DeleteChannel(String channel, long channelId, boolean force) imple
             return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
         List<String> users = onlineClients(known.subscriptions());
-        if (!users.isEmpty() && !force) {
+        if (!force && (!users.isEmpty() || JetStreamMembers.areUsing(known))) {
             return refusal(users);
         }
         RemovalReply.Builder removed =
@@ -38,6 +39,7 @@ public record DeleteChannel(String channel, long channelId, boolean force) imple
         return Outcome.of(ReplyProto.newBuilder().setRemoval(removed).build(), out);
     }
 
+    /** @param users empty if only JetStream uses it */
     static Outcome refusal(List<String> users) {
         return Outcome.refused(Refusals.of(Refusal.Code.IN_USE, users.toArray(String[]::new)));
     }

@@ -28,7 +28,7 @@ public record DeleteDurable(String channel, ConsumerName name, long consumerId, 
             return Outcome.refused(known == null ? Refusal.Code.UNKNOWN_CHANNEL : Refusal.Code.UNKNOWN_SUBSCRIPTION);
         }
         List<String> users = DeleteChannel.onlineClients(consumer.members());
-        if (!users.isEmpty() && !force) {
+        if (!force && (!users.isEmpty() || consumer.isUsedByJetStream())) {
             return DeleteChannel.refusal(users);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());

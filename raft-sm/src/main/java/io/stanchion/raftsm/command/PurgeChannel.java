@@ -8,6 +8,7 @@ import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.bridge.Bridge;
 
 /**
  * An administrator deletes the oldest messages of a channel. Their sequences are not reused. One entry deletes a
@@ -23,6 +24,10 @@ public record PurgeChannel(String channel, long last, long ageNanos, long channe
         Channel known = state.channel(channel, channelId);
         if (known == null) {
             return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
+        }
+        Refusal ofView = Bridge.refusalToPurge(known);
+        if (ofView != null) {
+            return Outcome.refused(ofView);
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         long countBefore = known.messages().count();

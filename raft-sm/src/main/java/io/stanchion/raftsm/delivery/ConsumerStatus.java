@@ -42,7 +42,7 @@ public record ConsumerStatus(
 
     private static ConsumerStatus of(Dispatcher consumer) {
         ChannelRange channel = consumer.channel();
-        long next = Math.max(consumer.lastSent() + 1, channel.first);
+        long next = consumer.nextNew();
         long pending = 0;
         long oldest = next;
         for (Member member : consumer.members()) {

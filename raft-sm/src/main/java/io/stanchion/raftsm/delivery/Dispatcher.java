@@ -127,7 +127,8 @@ final class Dispatcher {
             deliver(member, deliveredNow(member, next, last, next <= maybeDeliveredUntil() ? 1 : 0));
             next = nextNew();
         }
-        if (group != null && !isBlockedOnReservation()) {
+        boolean isLeftToDemand = demand != null && next <= lastDeliverable() && rangeLimits.available() > 0;
+        if (group != null && !isLeftToDemand && !isBlockedOnReservation()) {
             group.recallIfAnyIdle();
         }
         if (demand != null) {
@@ -179,7 +180,8 @@ final class Dispatcher {
         if (group != null) {
             group.recall(member); // a buffer counts only its own deliveries against the window
         }
-        member.addPending(range, logNanos.getAsLong());
+        // The lookup for a view may take long, and may find other subjects. Until it has ended, no delivery can fail.
+        member.addPending(channel.isView() ? range.unsent() : range, logNanos.getAsLong());
         Prefetch limits = group != null || channel.isView() ? null : prefetch.with(member, range);
         Delivery delivery = member.delivery(range.span(), range.redeliveries(), limits);
         if (channel.isView()) {

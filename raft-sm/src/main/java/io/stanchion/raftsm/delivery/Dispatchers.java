@@ -49,6 +49,9 @@ public final class Dispatchers {
     private final DirtyConsumers dirtyConsumers;
     private final PrefetchReports prefetchReports;
     private final List<EarlyAck> earlyAcks = new ArrayList<>();
+    /** What the early acks have settled, by consumer, until the first report. A member on demand is restored after them. */
+    private final Map<Long, List<SequenceRanges>> settledEarly = new HashMap<>();
+
     private boolean isActive;
 
     /** The consumers that only JetStream uses. They are not in the lists for monitoring. */
@@ -328,7 +331,13 @@ public final class Dispatchers {
                 consumer.members().forEach(consumer::deliverUnsent);
             }
             deliverNew(consumer);
+        } else {
+            settledEarly.computeIfAbsent(consumer.id(), id -> new ArrayList<>()).add(counting);
         }
+    }
+
+    List<SequenceRanges> settledEarly(Dispatcher consumer) {
+        return settledEarly.getOrDefault(consumer.id(), List.of());
     }
 
     /** Called at the deadline that was passed to {@link DeliverySink#armTimer}. Does nothing if it is too early. */
@@ -439,6 +448,7 @@ public final class Dispatchers {
 
     /** Called when this report is in the log. */
     public void onReported(ReportProgressProto report) {
+        settledEarly.clear();
         for (ConsumerProgress progress : report.getConsumersList()) {
             Dispatcher consumer = consumers.get(progress.getConsumer());
             if (consumer != null) {

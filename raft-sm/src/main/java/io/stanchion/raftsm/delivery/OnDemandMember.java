@@ -59,6 +59,7 @@ public final class OnDemandMember {
         this.all = all;
         consumer = all.consumer(state);
         member = consumer.restore(new MemberState(id, NO_SESSION, "", "", 0, 0, true, false), pending);
+        all.settledEarly(consumer).forEach(done -> member.pending.settle(done, consumer.rangeLimits::maySplit));
         all.countWithoutSubscriptions(consumer.members().size() == 1 ? 1 : 0);
     }
 
@@ -126,7 +127,25 @@ public final class OnDemandMember {
 
     /** Whether the consumer is a plain durable whose subscriber is online. Only that subscriber gets messages then. */
     public boolean isHeldBySubscriber() {
-        return consumer.group == null && isShared() && subscription().state.isOnline();
+        return consumer.group == null && hasSubscriber();
+    }
+
+    /** Whether a client of NATS Streaming is subscribed. */
+    public boolean hasSubscriber() {
+        return isShared() && subscription().state.isOnline();
+    }
+
+    /**
+     * Leaves messages to the dead letters if they have reached the delivery limit of the durable. Returns whether they have.
+     *
+     * @param range not pending at this moment
+     */
+    public boolean tryExhaust(Range range) {
+        boolean isExhausted = isShared() && consumer.attempts.areExhausted(range);
+        if (isExhausted) {
+            consumer.exhausted.add(member, range);
+        }
+        return isExhausted;
     }
 
     /** See {@link ConsumerState#mayBeUsedBy}. */
@@ -148,7 +167,7 @@ public final class OnDemandMember {
         } else if (demand.isWaiting()) {
             return takeFromOffline();
         }
-        return subscription().state.isOnline() && giveToSubscriptions(demand.takeDue());
+        return hasSubscriber() && giveToSubscriptions(demand.takeDue());
     }
 
     private boolean giveToSubscriptions(List<Range> ranges) {

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
+import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 /** Tells the {@link Dispatchers} about sequences that subscribers never get, and so never acknowledge. Owned by the leader's thread, as they are. */
@@ -29,10 +30,28 @@ public final class SkippedMessages {
             return;
         }
         consumer.members().forEach(member -> member.pending.settle(skipped, consumer.rangeLimits::maySplit));
+        consumer.members().stream()
+                .filter(member -> member.id() == delivery.subscription() && member.isStarted())
+                .forEach(member -> markSent(member, delivery, skipped));
         if (consumer.lastSent() >= delivery.last()) {
             consumer.advance(Math.max(consumer.lastSent(), nextMatch - 1));
         }
         dispatchers.dirtyConsumers().add(consumer);
         dispatchers.deliverNew(consumer);
+    }
+
+    /** Without memory, a skipped sequence stays in its range. That range must not count as sent, because it could end as dead letters. */
+    private static void markSent(Member member, Delivery delivery, SequenceRanges skipped) {
+        for (int i = 0; i < skipped.ranges(); i++) {
+            if (member.pending.hasAny(skipped.first(i), skipped.last(i))) {
+                return;
+            }
+        }
+        for (PendingMessages.Range range : member.pending.within(delivery.first(), delivery.last())) {
+            if (range.term() == 0 && range.redeliveries() == delivery.redeliveryCount()) {
+                member.pending.remove(range.first(), range.last());
+                member.pending.add(range.sent(member.consumer.term));
+            }
+        }
     }
 }

@@ -225,9 +225,9 @@ public final class Channel extends StoredRow {
         limits = inForce;
     }
 
-    /** Time of the last use, on the clock that stops between terms. */
+    /** Time of the last use, on the clock that stops between terms. Each message of its stream counts for a view. */
     long activeNanos() {
-        return activeNanos;
+        return Math.max(activeNanos, source.activeNanos);
     }
 
     /** The channel counts as used now. */

@@ -232,9 +232,14 @@ public final class Consumer extends StoredRow {
 
     /** Removes the JetStream member from a consumer with subscriptions. They take over its pending messages. */
     public void removeJetStreamMember() {
-        if (jetStream != null) {
+        takeOverFromJetStream();
+        jetStream = null;
+    }
+
+    /** Gives the subscriptions, if there are any, the messages that are pending at clients of JetStream. */
+    void takeOverFromJetStream() {
+        if (jetStream != null && hasSubscriptions()) {
             members.get(0).addReassigned(jetStream.pending().takeAll());
-            jetStream = null;
         }
     }
 

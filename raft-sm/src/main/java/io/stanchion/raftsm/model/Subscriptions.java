@@ -87,6 +87,9 @@ public final class Subscriptions {
 
     /** Adds the effects with which a new leader gets all consumers. */
     void beginTerm(EffectCollector out) {
+        if (!header.settings.jetStream().settings().getEnabled()) { // this leader would never redeliver them
+            consumers.values().forEach(Consumer::takeOverFromJetStream);
+        }
         out.add(new Effect.TermBegun(
                 header.deliveredUntilNanos,
                 consumers.values().stream()

@@ -2,6 +2,7 @@ package io.stanchion.gateway.jetstream.config;
 
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.proto.Login;
@@ -29,13 +30,20 @@ public record ChannelAccess(Router router, ExposedChannels exposed) {
         return isAllowed(user, stream, channel -> mayManageChannel(user, channel));
     }
 
-    /** A stream with the name and the subject of an exposed channel is that channel. */
-    public boolean mayCreate(Permissions user, StreamConfig config) {
+    /**
+     * A stream with the subject of an exposed channel is that channel, or gets its messages as soon as a client uses it. So a user who gives a
+     * stream such a subject can read and write the channel.
+     */
+    public boolean mayConfigure(Permissions user, StreamConfig config) {
         return user.areAll()
-                || config.getSubjectsList().stream()
-                        .filter(subject -> exposed.isExposed(subject)
-                                && BridgeNames.streamOf(subject).equals(config.getName()))
-                        .allMatch(channel -> mayManageChannel(user, channel));
+                || config.getSubjectsList().stream().allMatch(subject -> mayTake(user, config.getName(), subject));
+    }
+
+    private boolean mayTake(Permissions user, String stream, String subject) {
+        return exposed.isExposed(subject) && BridgeNames.streamOf(subject).equals(stream)
+                ? mayManageChannel(user, subject)
+                : exposed.exposedWithin(Subject.of(subject)).stream()
+                        .allMatch(channels -> router.streaming().mayUseAll(user, channels));
     }
 
     private boolean mayManageChannel(Permissions user, String channel) {

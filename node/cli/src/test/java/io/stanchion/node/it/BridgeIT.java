@@ -255,6 +255,45 @@ class BridgeIT {
     }
 
     @Test
+    void shouldSkipGapsInsideAPrefetchBufferAndAPage() throws IOException {
+        RawSession client = session();
+        client.publish("open.gaps", "1", "2", "3", "4", "5", "6", "7", "8");
+        for (int sequence : List.of(2, 3, 6, 8)) {
+            js.api("STREAM.MSG.DELETE.open:gaps", "'seq':" + sequence).succeeds();
+        }
+        RawSubscription small =
+                client.subscribe("open.gaps", options -> fromStart(options).setMaxInFlight(2));
+        assertThat(sequences(small.take(2))).containsExactly(1L, 4L);
+        small.ack(1, 4);
+        assertThat(sequences(small.take(2))).containsExactly(5L, 7L);
+        small.ack(5, 7);
+        client.publish("open.gaps", "9");
+
+        small.awaitNew("9");
+        assertThat(sequences(client.subscribe("open.gaps", BridgeIT::inGroup).take(5)))
+                .containsExactly(1L, 4L, 5L, 7L, 9L);
+    }
+
+    @Test
+    void shouldCarryLargeMessagesThroughAView() throws IOException {
+        String large = "x".repeat(1_500_000);
+        js.api("STREAM.CREATE.WIDE", "'name':'WIDE','subjects':['open.wide.>']").succeeds();
+        RawSession client = session();
+        js.publish("open.wide.other", large).has("'seq':1");
+        client.publish("open.wide.own", large);
+        js.publish("open.wide.own", large, "Color: red").has("'seq':3");
+        createConsumer("WIDE", "C");
+
+        assertThat(pull("WIDE.C", 2).receives(1, 2).get(1).subject()).isEqualTo("open.wide.own");
+        List<MsgProto> delivered =
+                client.subscribe("open.wide.own", BridgeIT::fromStart).take(2);
+        assertThat(sequences(delivered)).containsExactly(2L, 3L);
+        assertThat(delivered)
+                .allMatch(message -> message.getData().size() == large.length()
+                        && message.getUnknownFields().asMap().isEmpty());
+    }
+
+    @Test
     @Soak
     void shouldKeepGapsViewsAndSharedPositionsThroughARestart() throws Exception {
         try (JetStreamServer server = new JetStreamServer.Nodes(TestCluster.startWith(EXPOSED, 1));

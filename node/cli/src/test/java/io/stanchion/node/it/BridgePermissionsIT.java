@@ -28,7 +28,8 @@ class BridgePermissionsIT {
               timeout: 60
               users: [
                 { user: root, password: pw }
-                { user: modern, password: pw, permissions { publish: ["$JS.>", "secret", "native.>"], subscribe: ">" } }
+                { user: modern, password: pw, permissions { publish: ["$JS.>", "secret", "native.>"], subscribe: ">"
+                    channels { publish: "native.>", subscribe: "native.>" } } }
                 { user: worker, password: pw, permissions { publish: ["$JS.>", "jobs"], subscribe: "_INBOX.>"
                     channels { subscribe: "jobs workers" } } }
                 { user: ann, password: pw, permissions { publish: ["$JS.>", "mail"], subscribe: "_INBOX.>"
@@ -50,7 +51,7 @@ class BridgePermissionsIT {
 
     @BeforeAll
     void start() throws IOException {
-        cluster = TestCluster.startWith(SETTINGS, 1);
+        cluster = TestCluster.startWith(SETTINGS, 1, List.of("dead_letters: [{ max_deliveries: 5 }]"));
     }
 
     @AfterEach
@@ -110,13 +111,41 @@ class BridgePermissionsIT {
                         api(modern, "STREAM.PURGE.secret", ""),
                         api(modern, "STREAM.UPDATE.secret", "{'name':'secret','max_msgs':1}"),
                         api(modern, "STREAM.DELETE.secret", ""),
-                        api(modern, "STREAM.CREATE.unborn", "{'name':'unborn'}")))
+                        api(modern, "STREAM.CREATE.unborn", "{'name':'unborn'}"),
+                        api(modern, "STREAM.CREATE.TRAP", "{'name':'TRAP','subjects':['future.>']}")))
                 .allMatch(answer -> answer.contains(REFUSED));
         JsonReply.parse(api(root, "STREAM.INFO.secret", "")).has("'state':{'messages':1,'consumer_count':1}");
         JsonReply.parse(api(modern, "STREAM.CREATE.NATIVE", "{'name':'NATIVE','subjects':['native.>']}"))
                 .succeeds();
         JsonReply.parse(ask(modern, "native.a", "own")).has("'seq':1");
         JsonReply.parse(api(modern, "STREAM.MSG.GET.NATIVE", "{'seq':1}")).succeeds();
+        assertThat(api(modern, "STREAM.UPDATE.NATIVE", "{'name':'NATIVE','subjects':['native.>','future.*']}"))
+                .contains(REFUSED);
+    }
+
+    @Test
+    void shouldNotLetOtherStreamsOrConsumersReadOrWriteAChannel() throws Exception {
+        Connection root = nats("root");
+        ClusterTestBase.publish(streaming("root"), "guarded", "first");
+        assertThat(api(root, "STREAM.CREATE.COPY", "{'name':'COPY','mirror':{'name':'guarded'}}"))
+                .contains("as an origin");
+        JsonReply.parse(api(
+                        root,
+                        "STREAM.CREATE.RELAY",
+                        "{'name':'RELAY','subjects':['relay'],'republish':{'src':'>','dest':'guarded'}}"))
+                .succeeds();
+        io.nats.client.Subscription seen = root.subscribe("guarded");
+        JsonReply.parse(api(
+                        root,
+                        "CONSUMER.CREATE.RELAY",
+                        "{'stream_name':'RELAY','config':{'deliver_subject':'guarded'}}"))
+                .succeeds();
+
+        ask(root, "relay", "forged");
+
+        assertThat(seen.nextMessage(TIMEOUT)).isNotNull();
+        assertThat(seen.nextMessage(TIMEOUT)).isNotNull();
+        JsonReply.parse(ask(root, "guarded", "marker")).has("'seq':2");
     }
 
     @Test
@@ -177,6 +206,8 @@ class BridgePermissionsIT {
         assertThatThrownBy(() -> ClusterTestBase.publish(classic, "alarms", "forged"))
                 .hasMessageContaining(REFUSED);
         assertThatThrownBy(() -> classic.subscribe("salaries", new Received())).hasMessageContaining(REFUSED);
+        assertThatThrownBy(() -> classic.subscribe("dead.salaries", new Received()))
+                .hasMessageContaining(REFUSED);
         Received other = ClusterTestBase.subscribe(classic, "other", ClusterTestBase.options());
         ClusterTestBase.publish(classic, "other", "allowed");
         other.awaitTexts("allowed");

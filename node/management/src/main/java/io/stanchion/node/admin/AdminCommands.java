@@ -436,6 +436,10 @@ public final class AdminCommands {
     }
 
     private static String inUse(List<String> clients, String what) {
+        if (clients.isEmpty()) {
+            return "JetStream uses " + what
+                    + ", and its clients would lose their position. Delete their consumer first, or delete by force";
+        }
         String who = HumanFormat.list(clients);
         return clients.size() == 1
                 ? who + " uses " + what + ", and would get nothing more until it subscribes again. Stop the client"

@@ -10,6 +10,7 @@ import io.stanchion.proto.admin.PeekRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The read-only requests from which a {@link DryRun} is made. */
 final class ClusterQueries {
@@ -21,7 +22,7 @@ final class ClusterQueries {
 
     /** The sequence of the oldest stored message, or of the next message if none is stored. */
     static long firstSequence(ChannelInfo channel) {
-        return channel.getLastSequence() + 1 - channel.getMessages();
+        return channel.getMessages() == 0 ? channel.getLastSequence() + 1 : channel.getFirstSequence();
     }
 
     ChannelInfo channel(String name) throws IOException {
@@ -68,7 +69,8 @@ final class ClusterQueries {
         if (channel.getMessages() == 0 || channel.getLastMessageMillis() >= ageMillis) {
             return last + 1;
         }
-        long now = timeOf(channel, last) + channel.getLastMessageMillis();
+        // If JetStream has deleted the last message, this time is too early. Then fewer messages count as old.
+        long now = timeOf(channel, 0).orElse(0) + channel.getLastMessageMillis();
         return firstSince(channel, now - ageMillis + 1);
     }
 
@@ -78,7 +80,7 @@ final class ClusterQueries {
         long high = channel.getLastSequence() + 1;
         while (low < high) {
             long middle = low + (high - low) / 2;
-            if (timeOf(channel, middle) < timeMillis) {
+            if (timeOf(channel, middle).orElse(Long.MAX_VALUE) < timeMillis) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -87,14 +89,16 @@ final class ClusterQueries {
         return low;
     }
 
-    /** 0 if the channel was emptied meanwhile. */
-    private long timeOf(ChannelInfo channel, long sequence) throws IOException {
+    /** The time of the first message from this sequence on, or for 0 of the newest message; empty if there is none. */
+    private OptionalLong timeOf(ChannelInfo channel, long sequence) throws IOException {
         AdminReply reply = cluster.ask(AdminRequest.newBuilder()
                 .setPeek(PeekRequest.newBuilder()
                         .setChannel(channel.getName())
                         .setFrom(sequence)
                         .setCount(1)
                         .setBytes(1)));
-        return reply.getMessagesCount() == 0 ? 0 : reply.getMessages(0).getTimeMillis();
+        return reply.getMessagesCount() == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(reply.getMessages(0).getTimeMillis());
     }
 }

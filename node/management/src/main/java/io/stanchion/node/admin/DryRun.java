@@ -64,7 +64,7 @@ public record DryRun(String effect, Optional<AdminRequest> request) {
         if (purge.getOlderThanMillis() > 0) {
             last = Math.min(last, queries.firstYoungerThan(channel, purge.getOlderThanMillis()) - 1);
         }
-        long deleted = Math.max(0, last + 1 - firstSequence(channel));
+        long deleted = Math.max(0, Math.min(channel.getMessages(), last + 1 - firstSequence(channel)));
         purge.setChannelId(channel.getChannelId()).setUpTo(deleted == 0 ? 0 : last);
         return "This deletes %d of the %s of channel %s."
                 .formatted(deleted, count(channel.getMessages(), "message"), channel.getName());

@@ -39,7 +39,8 @@ final class LimitsDryRun {
                 .formatted(channel.getName(), count(channel.getMessages(), "message")));
         if (limits.getMaxAgeMillis() > 0) {
             long expired = queries.firstYoungerThan(channel, limits.getMaxAgeMillis()) - firstSequence(channel);
-            sentences.add("max_age deletes " + count(expired, "message") + " at once.");
+            sentences.add(
+                    "max_age deletes " + count(Math.min(expired, channel.getMessages()), "message") + " at once.");
         }
         describeLosses(List.of(channel));
     }

@@ -6,6 +6,7 @@ import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.PeekRequest;
+import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.admin.StoredMessage;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.model.view.ChannelStatus;
@@ -35,15 +36,21 @@ public final class StoredMessages {
     }
 
     /** Adds the messages that are asked for to a reply. Waits for the first one if the request says so. */
-    void read(PeekRequest request, AdminReply.Builder reply) throws InterruptedException {
+    void read(PeekRequest request, AdminReply.Builder reply) throws AdminException, InterruptedException {
         long end =
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX));
         ChannelStatus channel = replica.channel(request.getChannel());
-        while ((channel == null || channel.last() < request.getFrom()) && System.nanoTime() - end < 0) {
+        while ((channel == null || channel.last() < channel.deleted().nextAbsent(request.getFrom()))
+                && System.nanoTime() - end < 0) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             channel = replica.channel(request.getChannel());
         }
-        if (channel != null) {
+        if (channel != null && !channel.viewedStream().isEmpty()) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "channel " + channel.name() + " is a view of the JetStream stream " + channel.viewedStream()
+                            + "; read its messages through that stream");
+        } else if (channel != null) {
             reply.setLastSequence(channel.last()).setChannelId(channel.id());
             read(channel, request, reply);
         }
@@ -51,7 +58,8 @@ public final class StoredMessages {
 
     private void read(ChannelStatus channel, PeekRequest request, AdminReply.Builder reply) {
         int count = request.hasCount() ? Math.min(request.getCount(), COUNT_MAX) : COUNT;
-        long from = request.getFrom() == 0 ? channel.last() - count + 1 : request.getFrom();
+        long from =
+                request.getFrom() == 0 ? channel.deleted().firstOfLastAbsent(channel.last(), count) : request.getFrom();
         long next = Math.max(from, channel.first());
         Page page = new Page(request, reply);
         // A seek for each message would be slow. The ranges grow, so that little is read needlessly if the messages are
@@ -61,7 +69,7 @@ public final class StoredMessages {
                 range = Math.min(2 * range, RANGE_MESSAGES_MAX)) {
             long last = Math.min(channel.last(), next + Math.min(range, count - reply.getMessagesCount()) - 1);
             reader.read(channel.id(), next, last, page);
-            next = last + 1;
+            next = channel.deleted().nextAbsent(last + 1);
         }
     }
 

@@ -27,6 +27,7 @@ class DryRunTest {
             .build();
 
     private static AdminReply answer(AdminRequest.Builder question) {
+        long from = question.getPeek().getFrom();
         return AdminReply.newBuilder()
                 .addChannels(ORDERS)
                 .addConsumers(ConsumerInfo.newBuilder()
@@ -34,8 +35,7 @@ class DryRunTest {
                         .setDurableName("archive")
                         .setConsumerId(3)
                         .addMembers(MemberInfo.newBuilder().setClientId("w")))
-                .addMessages(StoredMessage.newBuilder()
-                        .setTimeMillis(1_000 * question.getPeek().getFrom()))
+                .addMessages(StoredMessage.newBuilder().setTimeMillis(1_000 * (from == 0 ? 110 : from)))
                 .build();
     }
 
@@ -72,6 +72,39 @@ class DryRunTest {
 
         assertThat(DryRun.of(all, cluster).request()).isEmpty();
         assertThat(purge(PurgeRequest.newBuilder().setUpTo(10)).request()).isEmpty();
+    }
+
+    /** The messages after 20 are deleted, and so are two before. */
+    private static AdminReply answerWithGaps(AdminRequest.Builder question) {
+        AdminReply.Builder reply =
+                answer(question).toBuilder().setChannels(0, ORDERS.toBuilder().setMessages(8));
+        long from = question.getPeek().getFrom();
+        return (from > 20
+                        ? reply.clearMessages()
+                        : reply.setMessages(
+                                0, StoredMessage.newBuilder().setTimeMillis(1_000 * (from == 0 ? 20 : from))))
+                .build();
+    }
+
+    @Test
+    void shouldNeitherSkipNorPurgeTooMuchInAChannelWithGaps() throws IOException {
+        AdminRequest toStart = AdminRequest.newBuilder()
+                .setMoveDurable(MoveDurableRequest.newBuilder()
+                        .setChannel("orders")
+                        .setName("archive")
+                        .setToStart(true))
+                .build();
+        AdminRequest old = AdminRequest.newBuilder()
+                .setPurge(PurgeRequest.newBuilder().setChannel("orders").setOlderThanMillis(5_500))
+                .build();
+
+        assertThat(DryRun.of(toStart, DryRunTest::answerWithGaps).effect()).contains("to message 11.");
+        assertThat(DryRun.of(old, DryRunTest::answerWithGaps)
+                        .request()
+                        .orElseThrow()
+                        .getPurge()
+                        .getUpTo())
+                .isEqualTo(15);
     }
 
     @Test

@@ -117,7 +117,7 @@ final class JetStreamDemand implements OnDemandMember.Demand {
             cursor.requireCount();
         }
         dropBelow(member.firstStored());
-        redeliveries.repeatDeliveriesSince(deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS);
+        redeliveries.repeatDeliveriesSince(deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS, logNanos.getAsLong());
         onTimer();
     }
 
@@ -137,7 +137,7 @@ final class JetStreamDemand implements OnDemandMember.Demand {
             push.configure(changed);
         }
         if (!config.getDeliverSubject().equals(former.getDeliverSubject())) {
-            redeliveries.repeatDeliveriesSince(Long.MIN_VALUE);
+            redeliveries.repeatDeliveriesSince(Long.MIN_VALUE, logNanos.getAsLong());
         }
         activeNanos = logNanos.getAsLong();
         onTimer();

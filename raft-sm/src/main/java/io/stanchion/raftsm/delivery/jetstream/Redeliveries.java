@@ -33,6 +33,9 @@ final class Redeliveries {
     /** Each exhausted message causes an advisory. The rest waits for the next step. */
     private static final int EXHAUSTED_PER_STEP_MAX = 1_024;
 
+    /** A subscriber would get a due message at once, before the gateways have sent their acks to the new leader. A pull follows the acks. */
+    private static final long RESENT_ACKS_NANOS = 1_000_000_000L;
+
     private final OnDemandMember member;
     private final PendingMessages pending;
     private final Advisories advisories;
@@ -62,7 +65,7 @@ final class Redeliveries {
         config = changed;
         for (Range range : pending.ranges()) {
             long longer = waitNanos(range.redeliveries()) - waitNanos(former, range.redeliveries());
-            if (range.term() != 0 && longer != 0) {
+            if (range.term() != 0 && !range.isExhausted() && longer != 0) {
                 pending.remove(range.first(), range.last());
                 pending.add(range.withDeadline(range.deadlineNanos() + longer));
                 member.markChanged();
@@ -141,8 +144,11 @@ final class Redeliveries {
     private void end(Range range, long dueNanos) {
         pending.remove(range.first(), range.last());
         member.markChanged();
-        if (!isLastAttempt(range)) {
-            pending.add((range.term() == 0 || range.hasIgnoredAck() ? range : range.failed()).unsent(dueNanos));
+        Range ended = (range.term() == 0 || range.hasIgnoredAck() ? range : range.failed()).unsent(dueNanos);
+        if (member.tryExhaust(ended)) {
+            return;
+        } else if (!isLastAttempt(range)) {
+            pending.add(ended);
             return;
         }
         for (long first = range.first(); first <= range.last(); ) {
@@ -194,11 +200,16 @@ final class Redeliveries {
     }
 
     /** Makes the outstanding deliveries due that began at this time or later, because they may not have arrived. */
-    void repeatDeliveriesSince(long sinceNanos) {
+    void repeatDeliveriesSince(long sinceNanos, long nowNanos) {
+        long dueNanos = member.hasSubscriber() ? nowNanos + RESENT_ACKS_NANOS : DUE;
         for (Range range : pending.ranges()) {
-            if (range.term() != 0 && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos) {
+            if (range.isExhausted()
+                    || (range.term() != 0 && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos)) {
                 pending.remove(range.first(), range.last());
-                pending.add(range.unsent(DUE));
+                if (!range.isExhausted()
+                        || !member.tryExhaust(range)) { // a new leader must learn that a dead letter is owed
+                    pending.add(range.unsent(dueNanos));
+                }
                 member.markChanged();
             }
         }

@@ -139,6 +139,11 @@ public final class PendingMessages {
             return new Range(first, last, gaps, newDeadlineNanos, redeliveries, failures, 0, false);
         }
 
+        /** The same messages, which the leader of this term has sent. */
+        public Range sent(long newTerm) {
+            return new Range(first, last, gaps, deadlineNanos, redeliveries, failures, newTerm, false);
+        }
+
         public Range withDeadline(long newDeadlineNanos) {
             return new Range(first, last, gaps, newDeadlineNanos, redeliveries, failures, term, hasIgnoredAck);
         }

@@ -118,6 +118,15 @@ public final class SequenceRanges {
         return range < ranges() && first(range) <= sequence ? last(range) + 1 : sequence;
     }
 
+    /** Where the last {@code count} sequences up to {@code last} begin that are not among these. No range may end after {@code last}. */
+    public long firstOfLastAbsent(long last, long count) {
+        long sequence = last - count + 1;
+        for (int i = ranges() - 1; i >= 0 && last(i) >= sequence; i--) {
+            sequence -= last(i) - first(i) + 1;
+        }
+        return sequence;
+    }
+
     /** The same sequences, in which no range is adjacent to the next. */
     SequenceRanges merged() {
         long[] joined = new long[bounds.length];

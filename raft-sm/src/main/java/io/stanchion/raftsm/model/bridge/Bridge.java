@@ -84,7 +84,14 @@ public record Bridge(MachineState state) {
         return config.getRetention() == StreamConfig.Retention.LIMITS && !config.hasSubjectTransform();
     }
 
-    static Refusal refusal(Stream stream, String reason) {
+    /** Why an operator cannot purge this channel; null unless it is a view. */
+    public static @Nullable Refusal refusalToPurge(Channel channel) {
+        return channel.isView()
+                ? refusal(Objects.requireNonNull(channel.source().stream()), "purge that stream instead")
+                : null;
+    }
+
+    private static Refusal refusal(Stream stream, String reason) {
         return Refusals.of(Refusal.Code.REFUSED_BY_STREAM, stream.config().getName(), reason);
     }
 
@@ -118,11 +125,14 @@ public record Bridge(MachineState state) {
         }
         for (Channel channel : state.channels()) {
             QualifiedName name = QualifiedName.of(channel.name());
-            if (!exposure().includes(name)) {
-                if (!JetStreamMembers.areUsing(channel)) {
-                    hide(channel, out);
-                }
-            } else if (channel.stream() == null && !channel.isView() && streamTaking(name) == null) {
+            boolean isWanted = exposure().includes(name);
+            Stream stream = channel.stream();
+            if (stream != null
+                    && !(isWanted && stream.account().equals(exposure().accountOf(name)))
+                    && !JetStreamMembers.areUsing(channel)) {
+                hide(channel, out);
+            }
+            if (isWanted && channel.stream() == null && !channel.isView() && streamTaking(name) == null) {
                 expose(channel, out);
             }
         }

@@ -84,11 +84,7 @@ public final class ChannelMessages {
 
     /** The first of the newest {@code count} messages; before {@link #first} if there are fewer. */
     public long firstOfNewest(long count) {
-        long sequence = last - count + 1;
-        for (int i = deleted.ranges() - 1; i >= 0 && deleted.last(i) >= sequence; i--) {
-            sequence -= deleted.last(i) - deleted.first(i) + 1;
-        }
-        return sequence;
+        return deleted.firstOfLastAbsent(last, count);
     }
 
     /** Deletes a stored message after the first one. */

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model.view;
 
 import io.stanchion.proto.command.OwnLimitsProto;
+import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 
 /**
@@ -13,6 +14,8 @@ import io.stanchion.raftsm.model.limits.ChannelLimits;
  * @param subscriptions offline durables included
  * @param limits in force
  * @param ownLimits the limits that an administrator has set
+ * @param deleted the single messages that JetStream has deleted
+ * @param viewedStream the stream that has the messages; empty unless the channel is a view
  */
 public record ChannelStatus(
         long id,
@@ -24,4 +27,33 @@ public record ChannelStatus(
         long lastTimestampNanos,
         int subscriptions,
         ChannelLimits limits,
-        OwnLimitsProto ownLimits) {}
+        OwnLimitsProto ownLimits,
+        SequenceRanges deleted,
+        String viewedStream) {
+    /** A channel that has all its messages itself. */
+    public ChannelStatus(
+            long id,
+            String name,
+            long messages,
+            long bytes,
+            long first,
+            long last,
+            long lastTimestampNanos,
+            int subscriptions,
+            ChannelLimits limits,
+            OwnLimitsProto ownLimits) {
+        this(
+                id,
+                name,
+                messages,
+                bytes,
+                first,
+                last,
+                lastTimestampNanos,
+                subscriptions,
+                limits,
+                ownLimits,
+                SequenceRanges.EMPTY,
+                "");
+    }
+}

@@ -132,7 +132,9 @@ public final class StateQueries {
                 channel.lastTimestampNanos(),
                 channel.subscriptions().size(),
                 channel.limits(),
-                channel.ownLimits());
+                channel.ownLimits(),
+                channel.messages().deleted(),
+                viewed == null ? "" : viewed.config().getName());
     }
 
     private static SessionStatus status(ClientSession session) {

@@ -1,9 +1,12 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.proto.bridge.BridgeNames;
 import io.stanchion.proto.bridge.Exposure;
 import io.stanchion.proto.jetstream.StreamConfig;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,14 @@ final class CatalogExposure implements ExposedChannels {
     @Override
     public boolean isExposed(String channel) {
         return exposure.get().includes(account, channel) || catalog.hasChannel(account, channel);
+    }
+
+    @Override
+    public List<Subject> exposedWithin(Subject pattern) {
+        return exposure.get().patternsOf(account).stream()
+                .map(exposed -> SubjectMapping.overlap(Subject.of(exposed), pattern))
+                .filter(common -> common != null && Exposure.canInclude(common.toString()))
+                .toList();
     }
 
     @Override
