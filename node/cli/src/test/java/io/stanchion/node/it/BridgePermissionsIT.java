@@ -132,7 +132,7 @@ class BridgePermissionsIT {
         JsonReply.parse(api(
                         root,
                         "STREAM.CREATE.RELAY",
-                        "{'name':'RELAY','subjects':['relay'],'republish':{'src':'>','dest':'guarded'}}"))
+                        "{'name':'RELAY','subjects':['relay'],'republish':{'src':'relay','dest':'guarded'}}"))
                 .succeeds();
         io.nats.client.Subscription seen = root.subscribe("guarded");
         JsonReply.parse(api(
