@@ -9,6 +9,7 @@ final class SimulationTest {
     private static final int JETSTREAM_SEEDS = 150;
     private static final int BRIDGE_SEEDS = 20;
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
+    private static final long DEAD_LETTER_OWED_AT_FAILOVER = 286986940426255501L;
 
     @Test
     void shouldKeepItsPromisesWhateverHappens() {
@@ -22,7 +23,8 @@ final class SimulationTest {
 
     @Test
     void shouldKeepThePromisesOfBothProtocolsOnOneChannelWhateverHappens() {
-        Seeds.of(BRIDGE_SEEDS).forEach(seed -> run(seed, () -> new BridgeSimulation(seed).run()));
+        Seeds.of(BRIDGE_SEEDS, DEAD_LETTER_OWED_AT_FAILOVER)
+                .forEach(seed -> run(seed, () -> new BridgeSimulation(seed).run()));
     }
 
     private static void run(long seed, Runnable simulation) {
