@@ -138,7 +138,7 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     private void perform(Effect effect) {
-        Scenario.follow(effect, dispatchers);
+        DispatcherEffects.follow(effect, dispatchers);
         if (effect instanceof Effect.TermBegun begun) {
             consumers.begin(begun.deliveredUntilNanos());
         } else if (effect instanceof Effect.JetStreamMemberChanged changed) {

@@ -21,7 +21,6 @@ import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.ExhaustedMessage;
-import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.Channel;
@@ -212,31 +211,8 @@ final class Scenario {
 
     /** What a leader does with the effects that concern deliveries. */
     private void follow(Effect effect) {
-        follow(effect, leader);
+        DispatcherEffects.follow(effect, leader);
         jetStream.follow(effect);
-    }
-
-    /** The part of that which is not about consumers of JetStream. */
-    static void follow(Effect effect, Dispatchers leader) {
-        if (effect instanceof Effect.TermBegun taken) {
-            leader.begin(taken.deliveredUntilNanos(), taken.consumers());
-        } else if (effect instanceof Effect.MemberChanged changed) {
-            leader.onMember(changed.consumer(), changed.member());
-        } else if (effect instanceof Effect.MemberLeft left) {
-            leader.onMemberLeft(left.subscription(), left.withItsSession());
-        } else if (effect instanceof Effect.Acknowledged last) {
-            leader.acknowledge(last.ackInbox(), last.done());
-        } else if (effect instanceof Effect.ConsumerRestored restored) {
-            leader.restore(restored.consumer());
-        } else if (effect instanceof Effect.ConsumerMoved moved) {
-            leader.onMoved(moved.formerMembers(), moved.consumer());
-        } else if (effect instanceof Effect.MessagesChanged changed) {
-            leader.onMessages(changed.channelId(), changed.firstStored(), changed.lastStored());
-        } else if (effect instanceof Effect.ChannelDeleted deleted) {
-            leader.onChannelDeleted(deleted.channelId());
-        } else if (effect instanceof Effect.MessagesDeleted deleted) {
-            new SkippedMessages(leader).onDeleted(deleted.channelId(), deleted.deleted());
-        }
     }
 
     /** What the leader has sent. It also starts whom it should, and reports. */

@@ -40,7 +40,9 @@ public record ChannelAccess(Router router, ExposedChannels exposed) {
     }
 
     private boolean mayTake(Permissions user, String stream, String subject) {
-        return exposed.isExposed(subject) && BridgeNames.streamOf(subject).equals(stream)
+        boolean isChannel =
+                exposed.isExposed(subject) && BridgeNames.streamOf(subject).equals(stream);
+        return isChannel
                 ? mayManageChannel(user, subject)
                 : exposed.exposedWithin(Subject.of(subject)).stream()
                         .allMatch(channels -> router.streaming().mayUseAll(user, channels));
