@@ -2,7 +2,6 @@ package io.stanchion.gateway.jetstream;
 
 import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
@@ -12,7 +11,6 @@ import io.stanchion.gateway.jetstream.json.ApiException;
 import io.stanchion.gateway.jetstream.json.ConsumerConfigJson;
 import io.stanchion.gateway.jetstream.json.ConsumerInfoJson;
 import io.stanchion.gateway.jetstream.json.Json;
-import io.stanchion.gateway.jetstream.json.Paging;
 import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
@@ -22,12 +20,8 @@ import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
-import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.Query;
-import io.stanchion.proto.jetstream.QueryReply;
-import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The API requests about consumers. Runs on the thread {@code jetstream-api}. */
@@ -35,8 +29,6 @@ final class ConsumerApi {
     private static final int GENERATED_NAME_LENGTH = 8;
 
     record PutRequest(String streamName, @Nullable ConsumerConfigJson config, String action, boolean pedantic) {}
-
-    record Consumers(@JsonInclude List<?> consumers) {}
 
     private ConsumerApi() {}
 
@@ -141,30 +133,6 @@ final class ConsumerApi {
         call.query(
                 Query.newBuilder().setConsumerInfo(query),
                 reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster())));
-    }
-
-    static void names(ApiCall call) throws ApiException {
-        list(call, ListQuery.newBuilder().setLimit(Paging.NAMES_MAX).setNamesOnly(true), QueryReply::getNamesList);
-    }
-
-    static void list(ApiCall call) throws ApiException {
-        list(
-                call,
-                ListQuery.newBuilder().setLimit(Paging.INFOS_MAX),
-                reply -> reply.getConsumersList().stream()
-                        .map(info -> ConsumerInfoJson.of(info, reply.getCluster()))
-                        .toList());
-    }
-
-    private static void list(ApiCall call, ListQuery.Builder query, Function<QueryReply, List<?>> entriesOf)
-            throws ApiException {
-        query.setOffset(Paging.offsetOf(call.options()));
-        call.query(Query.newBuilder().setConsumers(query), reply -> {
-            List<?> entries = entriesOf.apply(reply);
-            call.respond(
-                    Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), entries.size()),
-                    new Consumers(entries));
-        });
     }
 
     static void delete(ApiCall call) throws ApiException {

@@ -4,7 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.jetstream.publish.Publishers;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -12,7 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the JetStream services of all accounts on a node share: a thread for JSON, and memory for open requests. Thread-safe. */
+/** What the JetStream services of all accounts on a node share: a thread for JSON, memory for open requests, and slots in the log. Thread-safe. */
 public final class JetStreamResources implements AutoCloseable {
     /** The divisor of the heap size. */
     public static final int HEAP_PART = 32;
@@ -21,8 +21,9 @@ public final class JetStreamResources implements AutoCloseable {
 
     private final Executor worker;
     private final ClientMemory memory;
+    private final CommandQueue commands = new CommandQueue();
     private final Publishers publishers = new Publishers();
-    private final StreamTraffic traffic = new StreamTraffic();
+    private final MessageCounters traffic = new MessageCounters();
 
     public JetStreamResources() {
         this(
@@ -54,8 +55,13 @@ public final class JetStreamResources implements AutoCloseable {
         return memory.takenBytes();
     }
 
-    public StreamTraffic traffic() {
+    public MessageCounters traffic() {
         return traffic;
+    }
+
+    /** Only for tasks of {@link #execute}. */
+    CommandQueue commands() {
+        return commands;
     }
 
     Publishers publishers() {

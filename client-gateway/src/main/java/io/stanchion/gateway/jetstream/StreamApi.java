@@ -1,6 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.stanchion.gateway.jetstream.config.Names;
 import io.stanchion.gateway.jetstream.config.StreamRules;
 import io.stanchion.gateway.jetstream.json.ApiException;
@@ -12,9 +11,7 @@ import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
-import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
-import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
@@ -22,14 +19,10 @@ import io.stanchion.proto.jetstream.StreamQuery;
 import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
-import java.util.List;
-import java.util.function.Function;
 
 /** The API requests about streams. Runs on the thread {@code jetstream-api}. */
 final class StreamApi {
     record Created(boolean didCreate) {}
-
-    record Streams(@JsonInclude List<?> streams) {}
 
     private StreamApi() {}
 
@@ -75,8 +68,7 @@ final class StreamApi {
 
     private static StreamRules rules(ApiCall call) {
         JetStreamContext service = call.context().service();
-        return new StreamRules(
-                service.settings().get(), 1 + service.cluster().get().getReplicasCount(), call.permissions());
+        return new StreamRules(service.settings().get(), service.cluster().get(), call.permissions());
     }
 
     private static void advise(ApiCall call, Advisory.Kind kind) {
@@ -125,32 +117,6 @@ final class StreamApi {
                             query.getLimit(),
                             info.getState().getSubjectsCount()),
                     StreamInfoJson.of(info, reply.getCluster(), call.context().domain()));
-        });
-    }
-
-    static void names(ApiCall call) throws ApiException {
-        list(call, ListQuery.newBuilder().setLimit(Paging.NAMES_MAX).setNamesOnly(true), QueryReply::getNamesList);
-    }
-
-    static void list(ApiCall call) throws ApiException {
-        list(
-                call,
-                ListQuery.newBuilder().setLimit(Paging.INFOS_MAX),
-                reply -> reply.getStreamsList().stream()
-                        .map(info -> StreamInfoJson.of(
-                                info, reply.getCluster(), call.context().domain()))
-                        .toList());
-    }
-
-    private static void list(ApiCall call, ListQuery.Builder query, Function<QueryReply, List<?>> entriesOf)
-            throws ApiException {
-        FlatJson options = call.options();
-        query.setSubject(Names.filterOf(options, "subject")).setOffset(Paging.offsetOf(options));
-        call.query(Query.newBuilder().setStreams(query), reply -> {
-            List<?> entries = entriesOf.apply(reply);
-            call.respond(
-                    Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), entries.size()),
-                    new Streams(entries));
         });
     }
 }

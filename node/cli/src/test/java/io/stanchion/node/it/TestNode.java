@@ -11,7 +11,9 @@ import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.node.server.StanchionNode;
+import io.stanchion.node.storage.DiskSpaceMonitor;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -141,6 +143,19 @@ final class TestNode {
         node().orElseThrow().reconfigureClients(((ConfigLoader.Run) action).config());
         node().orElseThrow().reconfigureLinks(((ConfigLoader.Run) action).config());
         node().orElseThrow().reconfigure(((ConfigLoader.Run) action).config());
+    }
+
+    /** The setting {@code disk_free_min} is capped at a twentieth of the disk, so a test cannot reach it without this. */
+    void setDiskFreeMin(long bytes) throws ReflectiveOperationException {
+        Object member = field(StanchionNode.class, "member").get(node().orElseThrow());
+        field(DiskSpaceMonitor.class, "lowBytes")
+                .setLong(field(member.getClass(), "disk").get(member), bytes);
+    }
+
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 
     void quarantine(String reason) {

@@ -10,6 +10,7 @@ import io.stanchion.raftsm.command.Copy;
 import io.stanchion.raftsm.command.CreateStream;
 import io.stanchion.raftsm.command.DeleteMessage;
 import io.stanchion.raftsm.command.DeleteStream;
+import io.stanchion.raftsm.command.MoveConsumer;
 import io.stanchion.raftsm.command.Publish;
 import io.stanchion.raftsm.command.PurgeStream;
 import io.stanchion.raftsm.command.UpdateStream;
@@ -28,7 +29,7 @@ final class StreamCodec {
                 command.getPublish().hasCopy() ? Copy.check(command.getPublish()) : Publish.check(command.getPublish());
             case CREATE -> check(command.getName(), command.getCreate());
             case UPDATE -> check(command.getName(), command.getUpdate());
-            case DELETE, PURGE, DELETE_MESSAGE -> "";
+            case DELETE, PURGE, DELETE_MESSAGE, MOVE_CONSUMER -> "";
             case ACTION_NOT_SET -> "a command for a stream that this version does not know";
         };
     }
@@ -56,6 +57,7 @@ final class StreamCodec {
             case DELETE -> new DeleteStream(account, name);
             case PURGE -> new PurgeStream(account, name, command.getPurge());
             case DELETE_MESSAGE -> new DeleteMessage(account, name, command.getDeleteMessage());
+            case MOVE_CONSUMER -> new MoveConsumer(account, name, command.getMoveConsumer());
             case ACTION_NOT_SET ->
                 throw new IllegalStateException("a command for a stream that this version does not know");
         };

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.output;
 
+import io.stanchion.node.admin.EffectiveLimits;
 import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.admin.stream.StoredStream;
 import io.stanchion.proto.admin.AdminReply;
@@ -11,7 +12,6 @@ import java.util.List;
 
 /** The lists of {@code stanchion streams} and {@code consumers} as tables. */
 public final class StreamTables {
-    private static final String NONE = "-";
 
     private StreamTables() {}
 
@@ -28,27 +28,27 @@ public final class StreamTables {
     }
 
     private static void printTable(List<StreamSummary> streams, PrintWriter out) {
-        Table table = new Table(
-                "STREAM",
-                ":MESSAGES",
-                ":SIZE",
-                ":FIRST",
-                ":LAST",
-                ":LAST MESSAGE",
-                ":CONSUMERS",
-                "RETENTION",
-                "SUBJECTS");
+        Table table = Cells.storageTable("STREAM", ":CONSUMERS", "RETENTION", "SUBJECTS");
         for (StreamSummary stream : streams) {
             table.add(
                     StoredStream.qualifiedName(stream.getAccount(), stream.getName()),
                     stream.getMessages(),
                     ListTables.size(stream.getBytes()),
-                    stream.getFirstSequence() == 0 ? NONE : stream.getFirstSequence(),
-                    stream.getLastSequence() == 0 ? NONE : stream.getLastSequence(),
-                    stream.hasLastMessageMillis() ? HumanFormat.duration(stream.getLastMessageMillis()) + " ago" : NONE,
+                    Cells.sequence(stream.getFirstSequence()),
+                    Cells.sequence(stream.getLastSequence()),
+                    Cells.ago(stream.hasLastMessageMillis(), stream.getLastMessageMillis()),
                     stream.getConsumers(),
                     stream.getRetention(),
                     subjects(stream.getSubjectsList()));
+        }
+        table.print(out);
+    }
+
+    public static void printLimits(AdminReply reply, PrintWriter out) {
+        Table table = new Table("STREAM", "LIMIT", ":VALUE");
+        for (StreamSummary stream : reply.getStreamsList()) {
+            String name = StoredStream.qualifiedName(stream.getAccount(), stream.getName());
+            EffectiveLimits.describe(stream).forEach((limit, value) -> table.add(name, limit, value));
         }
         table.print(out);
     }
@@ -58,26 +58,16 @@ public final class StreamTables {
             out.println("no consumers of JetStream; \"stanchion durables\" lists those of channels");
             return;
         }
-        Table table = new Table(
-                "STREAM",
-                "CONSUMER",
-                ":LAG",
-                ":OLDEST",
-                ":UNACKED",
-                ":NO ACK FOR",
-                ":REDELIVERED",
-                ":EXHAUSTED",
-                "CLIENTS",
-                "FILTER");
+        Table table = Cells.progressTable("STREAM", "CONSUMER", "FILTER");
         for (StreamConsumerSummary consumer : reply.getStreamConsumersList()) {
             table.add(
                     StoredStream.qualifiedName(consumer.getAccount(), consumer.getStream()),
                     consumer.getName(),
                     consumer.getLag(),
-                    consumer.getLagMillis() == 0 ? NONE : HumanFormat.duration(consumer.getLagMillis()),
+                    Cells.duration(consumer.getLagMillis() != 0, consumer.getLagMillis()),
                     consumer.getUnacknowledged()
                             + (consumer.getMaxAckPending() == 0 ? "" : "/" + consumer.getMaxAckPending()),
-                    consumer.getUnacknowledged() == 0 ? NONE : HumanFormat.duration(consumer.getUnacknowledgedMillis()),
+                    Cells.duration(consumer.getUnacknowledged() != 0, consumer.getUnacknowledgedMillis()),
                     consumer.getRedelivered(),
                     consumer.getExhausted(),
                     clients(consumer),
@@ -97,6 +87,6 @@ public final class StreamTables {
     }
 
     private static String subjects(List<String> subjects) {
-        return subjects.isEmpty() ? NONE : String.join(" ", subjects);
+        return subjects.isEmpty() ? Cells.NONE : String.join(" ", subjects);
     }
 }

@@ -1,7 +1,7 @@
 package io.stanchion.node.admin.stream;
 
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -42,10 +42,17 @@ public interface JetStreamView {
     /** The first stored message from a sequence on that matches the filter; 0 if there is none. Empty if the search would take long. */
     OptionalLong firstMatch(long streamId, SubjectFilter filter, long from);
 
+    /**
+     * The sequences of up to {@code count} stored messages, in ascending order.
+     *
+     * @param from 0 for the newest messages
+     */
+    List<Long> sequences(long streamId, long from, int count);
+
     /** Only the leader knows the state of the other members. */
     ClusterInfo cluster();
 
     LeaderCalls leader();
 
-    StreamTraffic traffic();
+    MessageCounters traffic();
 }

@@ -2,7 +2,7 @@ package io.stanchion.node.admin.stream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -42,6 +42,7 @@ public final class StoredStreams implements JetStreamView {
                         .setName(name)
                         .addSubjects("orders.>")
                         .setMaxMsgs(10)
+                        .setDuplicateWindowNanos(TimeUnit.MINUTES.toNanos(2))
                         .setDiscard(StreamConfig.Discard.NEW))
                 .setState(StreamState.newBuilder()
                         .setMessages(5)
@@ -125,6 +126,11 @@ public final class StoredStreams implements JetStreamView {
     }
 
     @Override
+    public List<Long> sequences(long streamId, long from, int count) {
+        return List.of();
+    }
+
+    @Override
     public ClusterInfo cluster() {
         return ClusterInfo.newBuilder()
                 .setName("orders")
@@ -144,8 +150,8 @@ public final class StoredStreams implements JetStreamView {
     }
 
     @Override
-    public StreamTraffic traffic() {
-        return new StreamTraffic();
+    public MessageCounters traffic() {
+        return new MessageCounters();
     }
 
     private LeaderReply answer(LeaderRequest request) {

@@ -6,7 +6,7 @@ import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.gateway.service.StreamTraffic;
+import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.node.calls.CallForwarder;
 import io.stanchion.node.calls.CallServer;
 import io.stanchion.node.config.JetStreamConfig;
@@ -40,7 +40,11 @@ public final class JetStreamNode implements AutoCloseable {
     private static final long POLL_MILLIS = 50;
 
     /** The divisor of the heap size for the requests that wait for the leader. */
-    public static final int CALLS_PART = 32;
+    private static final int CALLS_PART = 32;
+
+    /** The part of the heap for open requests, for those that wait for the leader, and for messages that wait to be republished. */
+    public static final double HEAP_FRACTION =
+            1.0 / JetStreamResources.HEAP_PART + 1.0 / CALLS_PART + 1.0 / Republisher.HEAP_PART;
 
     /** A process makes fewer calls than this per millisecond, so no number is used twice. */
     private static final int CALL_NUMBER_BITS = 20;
@@ -255,7 +259,7 @@ public final class JetStreamNode implements AutoCloseable {
         return configured.domain();
     }
 
-    public StreamTraffic traffic() {
+    public MessageCounters traffic() {
         return resources.traffic();
     }
 
