@@ -7,7 +7,9 @@ import org.junit.jupiter.api.Test;
 final class SimulationTest {
     private static final int SEEDS = 1000;
     private static final int JETSTREAM_SEEDS = 150;
+    private static final int BRIDGE_SEEDS = 20;
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
+    private static final long DEAD_LETTER_OWED_AT_FAILOVER = 286986940426255501L;
 
     @Test
     void shouldKeepItsPromisesWhateverHappens() {
@@ -17,6 +19,12 @@ final class SimulationTest {
     @Test
     void shouldKeepThePromisesOfJetStreamConsumersWhateverHappens() {
         Seeds.of(JETSTREAM_SEEDS).forEach(seed -> run(seed, () -> new JetStreamSimulation(seed).run()));
+    }
+
+    @Test
+    void shouldKeepThePromisesOfBothProtocolsOnOneChannelWhateverHappens() {
+        Seeds.of(BRIDGE_SEEDS, DEAD_LETTER_OWED_AT_FAILOVER)
+                .forEach(seed -> run(seed, () -> new BridgeSimulation(seed).run()));
     }
 
     private static void run(long seed, Runnable simulation) {

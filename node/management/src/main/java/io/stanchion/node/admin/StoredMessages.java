@@ -11,6 +11,7 @@ import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.PeekRequest;
+import io.stanchion.proto.admin.Refused;
 import io.stanchion.proto.admin.StoredMessage;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.model.view.ChannelStatus;
@@ -56,11 +57,18 @@ public final class StoredMessages {
     private boolean tryRead(PeekRequest request, AdminReply.Builder reply) throws AdminException {
         int count = request.hasCount() ? Math.min(request.getCount(), COUNT_MAX) : COUNT;
         ChannelStatus channel = replica.channel(request.getChannel());
-        if (channel != null) {
+        if (channel != null && !channel.viewedStream().isEmpty()) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    "channel " + channel.name() + " is a view of the JetStream stream " + channel.viewedStream()
+                            + "; peek into that stream instead");
+        } else if (channel != null) {
             reply.setLastSequence(channel.last()).setChannelId(channel.id());
-            long from = request.getFrom() == 0 ? channel.last() - count + 1 : request.getFrom();
+            long from = request.getFrom() == 0
+                    ? channel.deleted().firstOfLastAbsent(channel.last(), count)
+                    : request.getFrom();
             read(channel.id(), Math.max(from, channel.first()), channel.last(), count, new Page(request, reply));
-            return channel.last() >= request.getFrom();
+            return channel.last() >= channel.deleted().nextAbsent(request.getFrom());
         } else if (!streams.exists(request.getChannel())) {
             return false;
         }

@@ -113,9 +113,12 @@ public final class JetStreamConsumers {
 
     /** Subscribers of NATS Streaming learn of the change through an effect of their own. */
     public void onStreamChanged(StreamChange change) {
-        StreamFollowers ofChannel = followers.get(change.channelId());
-        List<MatchCursor> concerned = ofChannel == null ? List.of() : ofChannel.onChange(change);
-        dispatchers.moveBounds(change.channelId(), change.first(), change.last());
+        NavigableMap<String, JetStreamDemand> ofStream = byChannel.get(change.channelId());
+        if (ofStream == null) {
+            return;
+        }
+        List<MatchCursor> concerned = requireNonNull(followers.get(change.channelId())).onChange(change);
+        ofStream.firstEntry().getValue().member().moveChannelBounds(change.first(), change.last());
         concerned.forEach(cursor -> cursor.member().onServed());
     }
 

@@ -130,7 +130,7 @@ final class JetStreamDemand implements OnDemandMember.Demand, MatchCursor.Listen
             cursor.requireCount();
         }
         deleted.dropBelow(member.firstStored());
-        redeliveries.repeatDeliveriesSince(deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS);
+        redeliveries.repeatDeliveriesSince(deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS, logNanos.getAsLong());
         onTimer();
     }
 
@@ -153,7 +153,7 @@ final class JetStreamDemand implements OnDemandMember.Demand, MatchCursor.Listen
             push.configure(changed);
         }
         if (!config.getDeliverSubject().equals(former.getDeliverSubject())) {
-            redeliveries.repeatDeliveriesSince(Long.MIN_VALUE);
+            redeliveries.repeatDeliveriesSince(Long.MIN_VALUE, logNanos.getAsLong());
         }
         activeNanos = logNanos.getAsLong();
         onTimer();

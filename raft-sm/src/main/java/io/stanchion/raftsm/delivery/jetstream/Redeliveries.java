@@ -34,6 +34,9 @@ final class Redeliveries {
     /** Each exhausted message causes an advisory. The rest waits for the next step. */
     private static final int EXHAUSTED_PER_STEP_MAX = 1_024;
 
+    /** A subscriber would get a due message at once, before the gateways have sent their acks to the new leader. A pull follows the acks. */
+    private static final long RESENT_ACKS_NANOS = 1_000_000_000L;
+
     private final OnDemandMember member;
     private final PendingMessages pending;
     private final Advisories advisories;
@@ -67,7 +70,7 @@ final class Redeliveries {
         }
         for (Range range : pending.ranges()) {
             long longer = waitNanos(range.redeliveries()) - waitNanos(former, range.redeliveries());
-            if (isOutstanding(range) && longer != 0) {
+            if (isOutstanding(range) && !range.isExhausted() && longer != 0) {
                 pending.remove(range.first(), range.last());
                 pending.add(range.withDeadline(range.deadlineNanos() + longer));
                 member.markChanged();
@@ -150,11 +153,11 @@ final class Redeliveries {
     private void end(Range range, long dueNanos) {
         pending.remove(range.first(), range.last());
         member.markChanged();
-        if (!isLastAttempt(range)) {
-            pending.add(
-                    range.term() == 0 || range.hasIgnoredAck()
-                            ? range.withDeadline(dueNanos)
-                            : range.failed().unsent(dueNanos));
+        Range ended = range.term() == 0 || range.hasIgnoredAck() ? withoutFailure(range, dueNanos) : range.failed().unsent(dueNanos);
+        if (member.tryExhaust(ended)) {
+            return;
+        } else if (!isLastAttempt(range)) {
+            pending.add(ended);
             return;
         }
         for (long first = range.first(); first <= range.last(); ) {
@@ -163,6 +166,11 @@ final class Redeliveries {
             first = range.after(last);
         }
         advisories.onExhausted(range);
+    }
+
+    /** These messages wait for their next delivery, and the last one has not failed. They must not look {@link #isUnverified unverified}. */
+    private Range withoutFailure(Range range, long dueNanos) {
+        return member.isShared() ? range.unsent(dueNanos) : range.withDeadline(dueNanos);
     }
 
     private void addExhausted(long first, long last) {
@@ -206,11 +214,16 @@ final class Redeliveries {
     }
 
     /** Makes the outstanding deliveries due that began at this time or later, because they may not have arrived. */
-    void repeatDeliveriesSince(long sinceNanos) {
+    void repeatDeliveriesSince(long sinceNanos, long nowNanos) {
+        long dueNanos = member.hasSubscriber() ? nowNanos + RESENT_ACKS_NANOS : DUE;
         for (Range range : pending.ranges()) {
-            if (isOutstanding(range) && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos) {
+            if (range.isExhausted()
+                    || (isOutstanding(range) && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos)) {
                 pending.remove(range.first(), range.last());
-                pending.add(range.withDeadline(DUE));
+                // A new leader must learn that a dead letter is owed.
+                if (!range.isExhausted() || !member.tryExhaust(range)) {
+                    pending.add(withoutFailure(range, dueNanos));
+                }
                 member.markChanged();
             }
         }
