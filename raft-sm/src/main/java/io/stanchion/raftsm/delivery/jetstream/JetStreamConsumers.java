@@ -117,7 +117,8 @@ public final class JetStreamConsumers {
         if (ofStream == null) {
             return;
         }
-        List<MatchCursor> concerned = requireNonNull(followers.get(change.channelId())).onChange(change);
+        List<MatchCursor> concerned =
+                requireNonNull(followers.get(change.channelId())).onChange(change);
         ofStream.firstEntry().getValue().member().moveChannelBounds(change.first(), change.last());
         concerned.forEach(cursor -> cursor.member().onServed());
     }

@@ -153,7 +153,9 @@ final class Redeliveries {
     private void end(Range range, long dueNanos) {
         pending.remove(range.first(), range.last());
         member.markChanged();
-        Range ended = range.term() == 0 || range.hasIgnoredAck() ? withoutFailure(range, dueNanos) : range.failed().unsent(dueNanos);
+        Range ended = range.term() == 0 || range.hasIgnoredAck()
+                ? withoutFailure(range, dueNanos)
+                : range.failed().unsent(dueNanos);
         if (member.tryExhaust(ended)) {
             return;
         } else if (!isLastAttempt(range)) {
@@ -218,7 +220,8 @@ final class Redeliveries {
         long dueNanos = member.hasSubscriber() ? nowNanos + RESENT_ACKS_NANOS : DUE;
         for (Range range : pending.ranges()) {
             if (range.isExhausted()
-                    || (isOutstanding(range) && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos)) {
+                    || (isOutstanding(range)
+                            && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos)) {
                 pending.remove(range.first(), range.last());
                 // A new leader must learn that a dead letter is owed.
                 if (!range.isExhausted() || !member.tryExhaust(range)) {
