@@ -285,8 +285,12 @@ final class ContentEditor {
                 return last + 1;
             }
             for (long sequence = run.next(next); sequence != 0 && sequence <= last; sequence = run.next(sequence + 1)) {
+                ByteString subject = run.subjectAt(sequence);
+                if (!work.isLeft() && !tests.containsKey(subject)) {
+                    return sequence; // each subject may have to be matched with thousands of filters
+                }
                 work.spend(Work.MESSAGE);
-                if (tests.computeIfAbsent(run.subjectAt(sequence), selection).test(sequence)) {
+                if (tests.computeIfAbsent(subject, selection).test(sequence)) {
                     remove(run, sequence);
                 }
             }

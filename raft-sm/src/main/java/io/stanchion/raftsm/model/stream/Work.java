@@ -18,7 +18,7 @@ public final class Work {
     /** Asking this many consumers about a message costs as much as looking at it. So does matching this many bytes with a filter. */
     static final int CONSUMERS_PER_MESSAGE = 16;
 
-    private static final int MATCHED_BYTES_PER_MESSAGE = 128;
+    private static final int MATCHED_BYTES_PER_MESSAGE = 32;
 
     /** Each filter costs this many bytes besides those of the subject. */
     private static final int FILTER_BYTES = 16;
