@@ -190,6 +190,36 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
     }
 
     @Test
+    void shouldLeaveHeartbeatsToTheTimerWhenAFurtherPullLooksForRoom() {
+        createStream(StreamConfig.Retention.LIMITS);
+        put(explicit().setMaxWaiting(1));
+        pull("i", batch(1).setExpiresNanos(1_000 * MILLIS).setIdleHeartbeatNanos(MILLIS));
+        after(0);
+        log.nowNanos += 10 * MILLIS;
+
+        pull("further", batch(1));
+
+        assertThat(received).containsExactly("further 409 Exceeded MaxWaiting");
+        assertThat(after(0)).last().asString().startsWith("i 100 Idle Heartbeat");
+    }
+
+    @Test
+    void shouldNotCheckAllWaitingPullsForEachFurtherPull() {
+        createStream(StreamConfig.Retention.LIMITS);
+        put(explicit().setMaxWaiting(500));
+        IntStream.range(0, 500).forEach(i -> pull("i", batch(1)));
+        after(0);
+        leader.reaches = 0;
+
+        for (int i = 0; i < 10; i++) {
+            log.nowNanos += 10 * MILLIS;
+            pull("further", batch(1));
+        }
+
+        assertThat(leader.reaches).isLessThanOrEqualTo(1_000);
+    }
+
+    @Test
     void shouldNotPassAllUnreadyPullsForEachMessageOfATurn() {
         createStream(StreamConfig.Retention.LIMITS);
         publish(Collections.nCopies(500, "s.a").toArray(String[]::new));

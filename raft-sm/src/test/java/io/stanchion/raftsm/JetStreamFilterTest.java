@@ -2,9 +2,12 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +50,43 @@ final class JetStreamFilterTest extends JetStreamConsumerFixture {
         pull("i", batch(9));
 
         assertThat(after(0)).map(line -> line.substring(0, 6)).containsExactly("i 1 x2", "i 3 x2");
+    }
+
+    @Test
+    void shouldRemoveAMessageOfInterestThatTheLeaderHasPassedBeforeTheFilterChanged() {
+        createStream(StreamConfig.Retention.INTEREST);
+        put(explicit().setFilterSubject("s.a"));
+        leader.apply(StreamLog.put("other", explicit().setDurableName("other").setFilterSubject("s.b")));
+        publish("s.b", "s.a", "s.b");
+        pull("i", batch(1));
+        after(0);
+        put(explicit().setFilterSubject("s.b"));
+        leader.apply(StreamLog.delete("other"));
+        after(0);
+
+        commit();
+
+        assertThat(log.content().first()).isEqualTo(3);
+        assertThat(log.content().messages()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldKeepExactlyTheMessagesOfInterestWhenAnEntryCannotMatchThemAll() {
+        createStream(StreamConfig.Retention.INTEREST);
+        List<String> filters =
+                IntStream.range(0, 200).mapToObj(i -> "s." + 2 * i + ".*").toList();
+        put(explicit().addAllFilterSubjects(filters));
+        String tail = "." + "x".repeat(500);
+
+        publish(IntStream.range(0, 400).mapToObj(i -> "s." + i + tail).toArray(String[]::new));
+        leader.apply(CommandProto.newBuilder()
+                .setTick(TickProto.getDefaultInstance())
+                .build());
+        assertThat(log.content().messages()).as("after two entries").isBetween(330L, 390L);
+        after(0);
+
+        assertThat(log.content().messages()).isEqualTo(200);
+        assertThat(IntStream.range(0, 200)).allMatch(i -> log.content().contains(2L * i + 1));
     }
 
     @Test

@@ -302,7 +302,10 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     @Override
-    public boolean trySpendOnMatching(long nanos) {
+    public boolean tryMatch(long estimatedNanos, Runnable task) {
+        if (hasTimeToMatch) {
+            task.run();
+        }
         return hasTimeToMatch;
     }
 

@@ -105,10 +105,10 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     /** @param patterns separated by commas */
-    static JetStreamLimits exposing(String patterns) {
+    static JetStreamLimits exposing(String patterns, String homeAccount) {
         return new JetStreamLimits(JetStreamSettings.newBuilder()
                 .setEnabled(true)
-                .setHomeAccount(ACCOUNT)
+                .setHomeAccount(homeAccount)
                 .addAllExpose(List.of(patterns.split(",", -1)))
                 .build());
     }
@@ -333,7 +333,8 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     @Override
-    public boolean trySpendOnMatching(long nanos) {
+    public boolean tryMatch(long estimatedNanos, Runnable task) {
+        task.run();
         return true;
     }
 

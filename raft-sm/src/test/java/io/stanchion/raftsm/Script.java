@@ -208,7 +208,10 @@ final class Script {
                 options.containsKey("ack-wait-millis"),
                 number(options, "max-memory", 0),
                 options.containsKey("partitioning"),
-                options.containsKey("expose") ? JetStreamScript.exposing(options.get("expose")) : JetStreamLimits.OFF);
+                options.containsKey("expose")
+                        ? JetStreamScript.exposing(
+                                options.get("expose"), options.getOrDefault("account", StreamLog.ACCOUNT))
+                        : JetStreamLimits.OFF);
         return new Configure(settings, number(options, "of-term", 0));
     }
 

@@ -224,15 +224,17 @@ final class LeaderTerm implements Runnable {
 
     /**
      * Dequeues one entry even if many subscriptions wait for their turn. Otherwise subscribers with endless backlogs would stop the log.
+     * Entries that are applied meanwhile wait for the next iteration, so that a busy log cannot stop requests and deliveries.
      */
     private void takeEffects() {
+        long end = effects.end();
         do {
             List<Effect> next = effects.poll();
             if (next == null) {
                 return;
             }
             perform(next);
-        } while (!deliveries.isFull());
+        } while (!deliveries.isFull() && !effects.hasPassed(end));
     }
 
     private void perform(List<Effect> ofOneEntry) {

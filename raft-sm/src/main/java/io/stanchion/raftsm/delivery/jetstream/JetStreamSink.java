@@ -33,8 +33,8 @@ public interface JetStreamSink {
      */
     void scan(long member, long channelId, Supplier<ScanRequest> onStarted, Consumer<ScanResult> onResult);
 
-    /** Whether the thread has this much time for matching messages with filters. If so, the time is charged. */
-    boolean trySpendOnMatching(long nanos);
+    /** Runs a task that matches messages with filters, if the thread has time for it. Returns whether it has run. */
+    boolean tryMatch(long estimatedNanos, Runnable task);
 
     /** How far {@code first..last} can be read without the disk; {@code first - 1} if not at all. */
     long lastInMemory(long channelId, long first, long last);

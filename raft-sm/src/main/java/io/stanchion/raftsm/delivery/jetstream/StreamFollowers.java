@@ -11,7 +11,7 @@ import java.util.Set;
 
 /**
  * The cursors that are told of each change of one stream. That costs the size of the change times the number of filters, and clients choose
- * both. So only a few filters are free, and the others need {@link JetStreamSink#trySpendOnMatching time}. A cursor that gets none misses the change, and
+ * both. So only a few filters are free, and the others need {@link JetStreamSink#tryMatch time}. A cursor that gets none misses the change, and
  * costs nothing until its next scan begins. Owned by the leader's thread.
  */
 final class StreamFollowers {
@@ -60,11 +60,10 @@ final class StreamFollowers {
         int free = FREE_NANOS_PER_BYTE;
         for (MatchCursor cursor : byPriority) {
             int nanosPerByte = cursor.nanosPerByte();
-            boolean isFree = nanosPerByte <= free;
-            free -= isFree ? nanosPerByte : 0;
-            if (isFree || sink.trySpendOnMatching(NANOS_PER_CURSOR + nanosPerByte * bytes)) {
+            if (nanosPerByte <= free) {
+                free -= nanosPerByte;
                 cursor.onChange(change);
-            } else {
+            } else if (!sink.tryMatch(NANOS_PER_CURSOR + nanosPerByte * bytes, () -> cursor.onChange(change))) {
                 cursors.remove(cursor);
                 cursor.onMissedChange();
             }

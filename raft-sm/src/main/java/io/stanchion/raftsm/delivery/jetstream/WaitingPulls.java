@@ -26,6 +26,9 @@ final class WaitingPulls implements Receivers {
     /** A timer reads all requests, so timers are at least this far apart for each request. */
     private static final long TIMER_NANOS_PER_PULL = 10_000;
 
+    /** The same for the checks that clients cause. The leader does not limit their time, and a client can cause them for many consumers. */
+    private static final long CHECK_NANOS_PER_PULL = 200_000;
+
     /** Up to this many requests are checked for each query. */
     private static final int CHECKED_PULLS_MAX = 64;
 
@@ -97,13 +100,24 @@ final class WaitingPulls implements Receivers {
     /** Whether fewer than {@code max} requests wait, without those whose client is gone. */
     boolean hasRoom(long max, long nowNanos) {
         if (max > 0 && pulls.size() >= max && mayCheck(nowNanos)) {
-            onTimer(nowNanos);
+            check(nowNanos);
         }
         return max <= 0 || pulls.size() < max;
     }
 
+    /** Ends the requests that are over. Heartbeats wait for the timer, because the leader limits the time of timers, but not of requests. */
+    private void check(long nowNanos) {
+        checkedNanos = nowNanos;
+        for (int left = pulls.size(); left > 0; left--) {
+            Pull pull = pulls.remove();
+            if (!endIfOver(pull, reach(pull), nowNanos)) {
+                pulls.add(pull);
+            }
+        }
+    }
+
     private boolean mayCheck(long nowNanos) {
-        return nowNanos - checkedNanos >= TIMER_NANOS_PER_PULL * pulls.size();
+        return nowNanos - checkedNanos >= CHECK_NANOS_PER_PULL * pulls.size();
     }
 
     /** @param onEnded called once, when the request has ended in any way */
@@ -271,7 +285,7 @@ final class WaitingPulls implements Receivers {
     @Override
     public void addTo(ConsumerInfo.Builder info, long nowNanos) {
         if (pulls.size() <= CHECKED_PULLS_MAX || mayCheck(nowNanos)) {
-            onTimer(nowNanos);
+            check(nowNanos);
         }
         info.setNumWaiting(pulls.size());
     }

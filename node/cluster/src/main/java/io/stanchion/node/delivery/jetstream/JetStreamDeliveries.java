@@ -323,8 +323,8 @@ public final class JetStreamDeliveries implements JetStreamSink {
     }
 
     @Override
-    public boolean trySpendOnMatching(long nanos) {
-        return matching.trySpend(nanos);
+    public boolean tryMatch(long estimatedNanos, Runnable task) {
+        return matching.tryRun(estimatedNanos, task);
     }
 
     @Override

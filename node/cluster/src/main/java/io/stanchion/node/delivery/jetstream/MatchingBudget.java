@@ -18,13 +18,21 @@ final class MatchingBudget {
         filledNanos = clock.getAsLong();
     }
 
-    /** @param nanos an estimate, so that a pause of the process is not taken for work */
-    boolean trySpend(long nanos) {
+    /**
+     * Runs the task if the estimated time is left, and charges the time that it has taken. The estimate can be several times too low on a slow
+     * or busy machine. The debt is limited, because that time may include a pause of the process.
+     */
+    boolean tryRun(long estimatedNanos, Runnable task) {
         long now = clock.getAsLong();
         leftNanos = Math.min(BURST_NANOS, leftNanos + (now - filledNanos) / TIME_PART);
         filledNanos = now;
-        boolean isEnough = nanos <= leftNanos;
-        leftNanos -= isEnough ? nanos : 0;
-        return isEnough;
+        if (estimatedNanos > leftNanos) {
+            return false;
+        }
+        task.run();
+        filledNanos = clock.getAsLong();
+        long takenNanos = filledNanos - now;
+        leftNanos = Math.max(-BURST_NANOS, leftNanos - takenNanos + takenNanos / TIME_PART);
+        return true;
     }
 }

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What keeps one client from taking all the time of the leader. */
 final class FairnessTest {
@@ -22,18 +24,32 @@ final class FairnessTest {
         assertThat(queue.isEmpty()).isTrue();
     }
 
-    @Test
-    void shouldGiveMatchingABurstAndThenAQuarterOfTheTime() {
+    @ParameterizedTest
+    @ValueSource(longs = {MILLIS, MILLIS / 10})
+    void shouldGiveMatchingABurstAndThenAQuarterOfTheTimeWhateverItsEstimateIs(long estimatedNanos) {
         MatchingBudget budget = new MatchingBudget(() -> nowNanos);
         nowNanos += 10_000 * MILLIS;
-        assertThat(spendAll(budget)).isEqualTo(50);
+        assertThat(matchedMillis(budget, estimatedNanos)).isBetween(65L, 67L);
 
-        nowNanos += 40 * MILLIS;
+        nowNanos += 150 * MILLIS;
 
-        assertThat(spendAll(budget)).isEqualTo(10);
+        assertThat(matchedMillis(budget, estimatedNanos)).isBetween(49L, 51L);
     }
 
-    private static long spendAll(MatchingBudget budget) {
-        return IntStream.range(0, 1_000).filter(i -> budget.trySpend(MILLIS)).count();
+    @Test
+    void shouldResumeMatchingSoonAfterAPauseOfTheProcess() {
+        MatchingBudget budget = new MatchingBudget(() -> nowNanos);
+        budget.tryRun(MILLIS, () -> nowNanos += 60_000 * MILLIS);
+        assertThat(matchedMillis(budget, MILLIS)).isZero();
+
+        nowNanos += 210 * MILLIS;
+
+        assertThat(matchedMillis(budget, MILLIS)).isPositive();
+    }
+
+    private long matchedMillis(MatchingBudget budget, long estimatedNanos) {
+        return IntStream.range(0, 1_000)
+                .filter(i -> budget.tryRun(estimatedNanos, () -> nowNanos += MILLIS))
+                .count();
     }
 }
