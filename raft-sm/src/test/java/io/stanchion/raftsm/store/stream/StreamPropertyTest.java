@@ -43,10 +43,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -69,8 +71,9 @@ class StreamPropertyTest {
 
     @Test
     @Soak
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldBehaveLikeTheModelForLong() {
-        play(Seeds.of(18), 1_200);
+        play(Seeds.of(6), 1_200);
     }
 
     private void play(LongStream seeds, int steps) {

@@ -34,10 +34,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -189,6 +191,7 @@ class StreamStorageTest {
 
     @Test
     @Soak
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldKeepAMillionKeysOffTheHeapAndNotGrowWithOverwrites() throws IOException {
         int keys = 1_000_000;
         int run = 500;
@@ -238,6 +241,7 @@ class StreamStorageTest {
 
     @Test
     @Soak
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldGiveBackTheDiskSpaceOfEndlessOverwritesBehindAnOldKey() throws IOException {
         try (StoredReplica replica = openBucket(StoreSettings.defaults())) {
             put(replica, IntStream.of(-1), 10);
