@@ -118,10 +118,11 @@ final class PullRequests {
         if (reply.getFailure() == LeaderReply.Failure.OVERLOADED) {
             responses.sendStatus(inbox, OVERLOADED);
         } else if (reply.getFailure() != LeaderReply.Failure.NONE) {
+            boolean isExpired = reply.getFailure() == LeaderReply.Failure.EXPIRED;
             responses.sendStatus(
                     inbox,
-                    "409 Leadership Change\r\nNats-Pending-Messages: " + pull.getBatch() + "\r\nNats-Pending-Bytes: "
-                            + pull.getMaxBytes());
+                    (isExpired ? "408 Request Timeout" : "409 Leadership Change") + "\r\nNats-Pending-Messages: "
+                            + pull.getBatch() + "\r\nNats-Pending-Bytes: " + pull.getMaxBytes());
         } else if (reply.getConsumer().getNoResponders()) {
             responses.sendNoResponders(inbox, subject);
         }

@@ -141,6 +141,15 @@ class ConsumerRequestsTest {
     }
 
     @Test
+    void shouldReportATimeoutForAPullThatExpiresBeforeItReachesALeader() {
+        js.ask(PULL, "{'batch':2,'expires':1000}");
+
+        js.replied(LeaderReply.newBuilder().setFailure(LeaderReply.Failure.EXPIRED));
+
+        assertThat(js.answer()).startsWith("NATS/1.0 408 Request Timeout\r\nNats-Pending-Messages: 2\r\n");
+    }
+
+    @Test
     void shouldEndAPullWhoseLeaderHasChanged() {
         Sender ann = JetStreamFixture.user("ann", "$JS.API.>", "_INBOX.>");
         js.send(ann, PULL, INBOX, "", "{'batch':2,'group':'','min_pending':0}");

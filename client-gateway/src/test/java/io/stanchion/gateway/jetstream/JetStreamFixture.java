@@ -2,6 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Scope;
@@ -58,6 +59,7 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
     private final Queue<Consumer<LeaderReply>> awaitingLeader = new ArrayDeque<>();
 
     JetStreamFixture() {
+        FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop
         service = new JetStreamService(new JetStreamContext(
                 "A",
                 router,

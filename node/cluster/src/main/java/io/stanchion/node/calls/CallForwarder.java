@@ -256,7 +256,9 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
     }
 
     private void expire(Collection<PendingCall> calls, Predicate<PendingCall> isOver, List<Runnable> finished) {
-        calls.stream().filter(isOver).forEach(call -> finished.add(finish(call, UNAVAILABLE)));
+        calls.stream()
+                .filter(isOver)
+                .forEach(call -> finished.add(finish(call, isClosed ? UNAVAILABLE : call.replyWhenOverdue())));
         calls.removeIf(isOver);
     }
 

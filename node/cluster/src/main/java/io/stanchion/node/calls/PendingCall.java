@@ -80,6 +80,16 @@ final class PendingCall {
         return waited > (request.hasConsumer() ? ACKS_WAIT_NANOS : WAIT_NANOS);
     }
 
+    /** The result of this call if it is overdue. */
+    LeaderReply replyWhenOverdue() {
+        long expires = request.getConsumer().getPull().getExpiresNanos();
+        return expires > 0 && expires <= WAIT_NANOS
+                ? LeaderReply.newBuilder()
+                        .setFailure(LeaderReply.Failure.EXPIRED)
+                        .build()
+                : CallForwarder.UNAVAILABLE;
+    }
+
     /** The result of this call if its leader changes; null if the call is sent again. */
     @Nullable
     LeaderReply replyAtLeaderChange() {

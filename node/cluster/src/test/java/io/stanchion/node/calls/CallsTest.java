@@ -311,6 +311,19 @@ class CallsTest {
     }
 
     @Test
+    void shouldExpireAPullThatWaitsForALeaderAllItsLifetime() {
+        LeaderRequest.Builder brief = PULL.toBuilder();
+        brief.getConsumerBuilder().getPullBuilder().setExpiresNanos(100_000_000);
+        a.server.onNotLeader();
+        b.call(brief.build());
+        b.call(PULL);
+
+        pass(5_000);
+
+        assertThat(answeredBy()).containsExactly("EXPIRED", "UNAVAILABLE");
+    }
+
+    @Test
     void shouldKeepRequestsInOrderUntilTheLeaderIsReady() {
         a.server.onNotLeader();
         b.call(ACKS);
