@@ -17,4 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(JetStreamCheckRuns.class)
 @interface JetStreamCheck {
     int value();
+
+    /** Whether the test expects a documented difference from nats-server. It does not run on that server then. */
+    boolean differs() default false;
 }

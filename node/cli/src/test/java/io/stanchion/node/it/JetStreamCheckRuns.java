@@ -29,14 +29,15 @@ final class JetStreamCheckRuns implements TestTemplateInvocationContextProvider 
 
     @Override
     public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(ExtensionContext context) {
-        int number = context.getRequiredTestMethod()
-                .getAnnotation(JetStreamCheck.class)
-                .value();
+        JetStreamCheck check = context.getRequiredTestMethod().getAnnotation(JetStreamCheck.class);
+        int number = check.value();
         if (list("jetstream.checks", Integer.toString(number)).noneMatch(range -> contains(range, number))) {
             return Stream.empty();
         }
         return list("jetstream.servers", "single")
-                .map(kind -> new Run(number, JetStreamServer.Kind.valueOf(kind.toUpperCase(Locale.ROOT))));
+                .map(name -> JetStreamServer.Kind.valueOf(name.toUpperCase(Locale.ROOT)))
+                .filter(kind -> kind != JetStreamServer.Kind.REFERENCE || !check.differs())
+                .map(kind -> new Run(number, kind));
     }
 
     private static Stream<String> list(String property, String fallback) {

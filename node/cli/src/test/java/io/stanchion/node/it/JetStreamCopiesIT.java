@@ -51,7 +51,7 @@ class JetStreamCopiesIT {
         assertThat(republished.next().hasHeader("Nats-Msg-Size", 4).body()).isEmpty();
     }
 
-    @JetStreamCheck(103)
+    @JetStreamCheck(value = 103, differs = true)
     void shouldStoreARepublishedMessageInAnotherStreamButNotInALoop(JetStreamClient js) throws IOException {
         js.createStream("'republish':{'src':'s.>','dest':'t.>'}");
         createNamed(js, "T", "'subjects':['t.>'],'republish':{'src':'t.>','dest':'s.>'}")
@@ -109,7 +109,7 @@ class JetStreamCopiesIT {
         createNamed(js, "N", "'mirror':{'name':'S'},'subjects':['n']").fails(400, 10034);
     }
 
-    @JetStreamCheck(106)
+    @JetStreamCheck(value = 106, differs = true)
     void shouldSourceWithNewSequencesAndSayWhereFrom(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         String source = "{'name':'S','opt_start_seq':2,'subject_transforms':[{'src':'s.a','dest':'t.a'}]}";
@@ -166,7 +166,7 @@ class JetStreamCopiesIT {
         awaitState(js, "T", "'messages':5");
     }
 
-    @JetStreamCheck(106)
+    @JetStreamCheck(value = 106, differs = true)
     void shouldCountACopyAsInterestUntilItIsDeleted(JetStreamClient js) throws IOException {
         js.createStream("'retention':'interest'");
         createNamed(js, "M", "'mirror':{'name':'S'},'max_msgs':1,'discard':'new'")
