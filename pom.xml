@@ -32,6 +32,8 @@
 
     <!-- The test tiers are described in CONTRIBUTING.md. -->
     <excludedGroups>soak,previous-release</excludedGroups>
+    <suite>gate</suite>
+    <suite.selected>${suite}</suite.selected>
     <seeds.fresh>0</seeds.fresh>
     <jetstream.servers>single</jetstream.servers>
     <!-- Test JVMs exit before C2 pays off. Tests block threads of the common pool, so its size must not depend on the machine. -->
@@ -474,6 +476,7 @@
             <runOrder>alphabetical</runOrder>
             <argLine>${test.jvm.options}</argLine>
             <systemPropertyVariables>
+              <suite.selected>${suite.selected}</suite.selected>
               <seeds.fresh>${seeds.fresh}</seeds.fresh>
               <skipped.file>${skipped.file}</skipped.file>
             </systemPropertyVariables>
@@ -497,6 +500,7 @@
             <runOrder>alphabetical</runOrder>
             <argLine>${test.jvm.options}</argLine>
             <systemPropertyVariables>
+              <suite.selected>${suite.selected}</suite.selected>
               <seeds.fresh>${seeds.fresh}</seeds.fresh>
               <skipped.file>${skipped.file}</skipped.file>
               <jetstream.servers>${jetstream.servers}</jetstream.servers>
@@ -559,6 +563,19 @@
   </build>
 
   <profiles>
+    <!-- A test that is chosen by name runs in whichever suite it is. -->
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <suite.selected/>
+      </properties>
+    </profile>
+
     <profile>
       <id>soak</id>
       <properties>

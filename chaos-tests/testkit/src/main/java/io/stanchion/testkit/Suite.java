@@ -1,0 +1,71 @@
+package io.stanchion.testkit;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The places where tests run. {@code mvn verify} runs the {@link #GATE}, and {@code mvn verify -Dsuite=links} runs {@link #LINKS} instead.
+ * Each test class is in exactly one place, which it names with {@link InSuite}. CONTRIBUTING.md says how to choose.
+ */
+public enum Suite {
+    /** All classes that name no suite. */
+    GATE,
+    /** JetStream on whole nodes: failover, storage, and channels that are also streams. */
+    JETSTREAM,
+    /** Leaf nodes, gateways and routes between whole nodes and other servers. */
+    LINKS,
+    /** SQL, fault tolerance, partitions, auto configuration and an external NATS server. */
+    MODES,
+    /** What operators do to a running cluster: membership, planned stops, repair, import and benchmarks. */
+    OPERATIONS,
+    /** The archives, the launcher, the Helm chart, the guides and the console in a browser. */
+    PACKAGING,
+    /** The same input to Stanchion and to the reference servers, and the client libraries of other languages. */
+    REFERENCE,
+    /** Upper bounds on memory and time. */
+    RESOURCES,
+    /** From a baseline commit to this one, node by node. */
+    UPGRADE,
+    /** The search for new bugs: fresh seeds, fuzzers, mutants and every fault. */
+    SOAK;
+
+    /** Maven sets this system property from {@code -Dsuite}. */
+    static final String PROPERTY = "suite.selected";
+
+    /** The place of a test class. A nested class is where its outermost class is. */
+    public static Suite of(Class<?> testClass) {
+        Class<?> outer = testClass.getEnclosingClass();
+        if (outer != null) {
+            return of(outer);
+        }
+        InSuite annotation = testClass.getAnnotation(InSuite.class);
+        return annotation == null ? GATE : annotation.value();
+    }
+
+    /**
+     * The suite that this JVM runs. Empty if tests were chosen by name, or in an IDE.
+     *
+     * @throws IllegalArgumentException if {@code -Dsuite} names no suite
+     */
+    public static Optional<Suite> selected() {
+        return Optional.ofNullable(System.getProperty(PROPERTY))
+                .filter(name -> !name.isEmpty())
+                .map(Suite::named);
+    }
+
+    static Suite named(String name) {
+        return Stream.of(values())
+                .filter(suite -> suite.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("-Dsuite=" + name + " names no suite; write one of "
+                        + Stream.of(values()).map(Suite::toString).collect(Collectors.joining(", "))));
+    }
+
+    /** The name on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

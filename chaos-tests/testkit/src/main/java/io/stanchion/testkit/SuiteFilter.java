@@ -1,0 +1,33 @@
+package io.stanchion.testkit;
+
+import java.util.Optional;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+
+/** Removes the tests that are not in the {@link Suite#selected selected suite}. JUnit loads this class as a service. */
+public final class SuiteFilter implements PostDiscoveryFilter {
+    private final Optional<Suite> selected;
+
+    public SuiteFilter() {
+        this(Suite.selected());
+    }
+
+    SuiteFilter(Optional<Suite> selected) {
+        this.selected = selected;
+    }
+
+    @Override
+    public FilterResult apply(TestDescriptor test) {
+        return FilterResult.includedIf(
+                selected.isEmpty() || classOf(test).map(Suite::of).equals(selected));
+    }
+
+    /** The class that runs a test, which for an inherited method is not the class that declares it. */
+    private static Optional<Class<?>> classOf(TestDescriptor test) {
+        return test.getSource().orElse(null) instanceof ClassSource source
+                ? Optional.of(source.getJavaClass())
+                : test.getParent().flatMap(SuiteFilter::classOf);
+    }
+}
