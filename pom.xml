@@ -40,9 +40,16 @@
     <test.jvm.options>-Xmx1536m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options}</test.jvm.options>
     <test.jdk.options/>
     <test.jvms>2</test.jvms>
+    <!-- The methods of a class with @Execution(CONCURRENT) run side by side. Their number does not depend on the machine, because they wait. -->
+    <test.concurrency>
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.config.strategy = fixed
+      junit.jupiter.execution.parallel.config.fixed.parallelism = 6
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 6
+    </test.concurrency>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-    <skipped.file>${maven.multiModuleProjectDirectory}/target/skipped-tests/${maven.build.timestamp}.txt</skipped.file>
+    <build.log>${maven.multiModuleProjectDirectory}/target/test-times/${maven.build.timestamp}.txt</build.log>
     <skipped.fail>false</skipped.fail>
     <!-- Which release archives are packed: "none", "host" or "all". -->
     <archives>host</archives>
@@ -470,7 +477,10 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>
               <!-- What hangs shall fail, with a name. -->
-              <configurationParameters>junit.jupiter.execution.timeout.testable.method.default = 3 m</configurationParameters>
+              <configurationParameters>
+                junit.jupiter.execution.timeout.testable.method.default = 3 m
+                ${test.concurrency}
+              </configurationParameters>
             </properties>
             <forkCount>${test.jvms}</forkCount>
             <runOrder>alphabetical</runOrder>
@@ -478,7 +488,8 @@
             <systemPropertyVariables>
               <suite.selected>${suite.selected}</suite.selected>
               <seeds.fresh>${seeds.fresh}</seeds.fresh>
-              <skipped.file>${skipped.file}</skipped.file>
+              <build.log>${build.log}</build.log>
+              <build.module>${project.artifactId}</build.module>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -494,6 +505,7 @@
               <configurationParameters>
                 junit.jupiter.execution.timeout.testable.method.default = 8 m
                 junit.jupiter.extensions.autodetection.enabled = true
+                ${test.concurrency}
               </configurationParameters>
             </properties>
             <forkCount>${test.jvms}</forkCount>
@@ -502,7 +514,8 @@
             <systemPropertyVariables>
               <suite.selected>${suite.selected}</suite.selected>
               <seeds.fresh>${seeds.fresh}</seeds.fresh>
-              <skipped.file>${skipped.file}</skipped.file>
+              <build.log>${build.log}</build.log>
+              <build.module>${project.artifactId}</build.module>
               <jetstream.servers>${jetstream.servers}</jetstream.servers>
             </systemPropertyVariables>
             <environmentVariables>

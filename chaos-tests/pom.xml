@@ -136,34 +136,22 @@
               </target>
             </configuration>
           </execution>
-          <!-- This module is built last, so these end "mvn test" and "mvn verify". -->
+          <!-- This module is built last, so this ends "mvn verify". -->
           <execution>
-            <id>skipped-unit-tests</id>
-            <phase>test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <ant antfile="${project.basedir}/testkit/skipped-tests.xml">
-                  <property name="list" location="${skipped.file}"/>
-                  <property name="strict" value="${skipped.fail}"/>
-                </ant>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>skipped-tests</id>
+            <id>summary</id>
             <phase>verify</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
               <target>
-                <ant antfile="${project.basedir}/testkit/skipped-tests.xml">
-                  <property name="list" location="${skipped.file}"/>
-                  <property name="strict" value="${skipped.fail}"/>
-                </ant>
+                <java classname="io.stanchion.testkit.BuildSummary" classpath="${io.stanchion:testkit:jar}" fork="true" failonerror="true" taskname="tests">
+                  <arg value="${build.log}"/>
+                  <arg value="${suite}"/>
+                  <arg value="${maven.build.timestamp}"/>
+                  <arg value="${maven.build.timestamp.format}"/>
+                  <arg value="${skipped.fail}"/>
+                </java>
               </target>
             </configuration>
           </execution>

@@ -1,5 +1,6 @@
 package io.stanchion.testkit;
 
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -34,14 +35,14 @@ public enum Suite {
     /** Maven sets this system property from {@code -Dsuite}. */
     static final String PROPERTY = "suite.selected";
 
-    /** The place of a test class. A nested class is where its outermost class is. */
+    /** The place of a test class. A nested class is where its outer class is. */
     public static Suite of(Class<?> testClass) {
-        Class<?> outer = testClass.getEnclosingClass();
-        if (outer != null) {
-            return of(outer);
-        }
         InSuite annotation = testClass.getAnnotation(InSuite.class);
-        return annotation == null ? GATE : annotation.value();
+        if (annotation != null) {
+            return annotation.value();
+        }
+        Class<?> outer = testClass.getEnclosingClass();
+        return outer == null ? GATE : of(outer);
     }
 
     /**
@@ -61,6 +62,16 @@ public enum Suite {
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("-Dsuite=" + name + " names no suite; write one of "
                         + Stream.of(values()).map(Suite::toString).collect(Collectors.joining(", "))));
+    }
+
+    /** How long the whole command may take on two idle cores, compilation included. */
+    Duration budget() {
+        return Duration.ofMinutes(
+                switch (this) {
+                    case GATE -> 12;
+                    case SOAK -> 60;
+                    default -> 15;
+                });
     }
 
     /** The name on the command line. */

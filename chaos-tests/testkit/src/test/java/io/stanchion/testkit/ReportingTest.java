@@ -3,6 +3,8 @@ package io.stanchion.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -28,10 +30,13 @@ class ReportingTest {
     }
 
     @Test
-    void shouldListASkippedTestWithItsReason(@TempDir Path directory) {
-        Path file = directory.resolve("new/skipped.txt");
-        runSample(new SkippedTests(file.toString()));
-        assertThat(file).hasContent("Sample skips(): needs root");
+    void shouldLogTheReasonOfASkippedTestAndTheTimeOfItsClass(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("new/build.log");
+        runSample(new BuildLog(file.toString(), "testkit"));
+        assertThat(Files.readAllLines(file))
+                .satisfiesExactly(
+                        line -> assertThat(line).isEqualTo("skip\tReportingTest\tneeds root"),
+                        line -> assertThat(line).startsWith("time\ttestkit\tReportingTest\tPT"));
     }
 
     @Test
@@ -47,6 +52,7 @@ class ReportingTest {
     private static void runSample(TestExecutionListener listener) {
         LauncherFactory.create(LauncherConfig.builder()
                         .enableTestExecutionListenerAutoRegistration(false)
+                        .enablePostDiscoveryFilterAutoRegistration(false)
                         .build())
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
