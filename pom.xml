@@ -23,23 +23,22 @@
   </modules>
 
   <properties>
-    <warnings.fail>true</warnings.fail>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.build.timestamp.format>yyyyMMdd-HHmmss.SSSZ</maven.build.timestamp.format>
 
-    <!-- The test tiers are described in CONTRIBUTING.md. -->
-    <excludedGroups>soak,previous-release</excludedGroups>
+    <!-- The suites are described in CONTRIBUTING.md. -->
     <suite>gate</suite>
     <suite.selected>${suite}</suite.selected>
     <seeds.fresh>0</seeds.fresh>
-    <jetstream.servers>single</jetstream.servers>
-    <!-- Test JVMs exit before C2 pays off. Tests block threads of the common pool, so its size must not depend on the machine. -->
-    <test.jvm.options>-Xmx1536m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options}</test.jvm.options>
+    <!-- Test JVMs exit before C2 pays off; without C2 the code cache would be only 48 MB. Tests block threads of the common pool, so its size must not depend on the machine. -->
+    <test.jvm.options>-Xmx1536m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options}</test.jvm.options>
     <test.jdk.options/>
+    <!-- Unit tests compute, and integration tests mostly wait. -->
     <test.jvms>2</test.jvms>
+    <it.jvms>3</it.jvms>
     <!-- The methods of a class with @Execution(CONCURRENT) run side by side. Their number does not depend on the machine, because they wait. -->
     <test.concurrency>
       junit.jupiter.execution.parallel.enabled = true
@@ -47,14 +46,14 @@
       junit.jupiter.execution.parallel.config.fixed.parallelism = 6
       junit.jupiter.execution.parallel.config.fixed.max-pool-size = 6
     </test.concurrency>
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <build.log>${maven.multiModuleProjectDirectory}/target/test-times/${maven.build.timestamp}.txt</build.log>
     <skipped.fail>false</skipped.fail>
     <!-- Which release archives are packed: "none", "host" or "all". -->
     <archives>host</archives>
-    <!-- The build directory of every module, relative to that module. -->
-    <output.directory>target</output.directory>
 
     <ratis.version>3.3.0</ratis.version>
     <grpc.version>1.86.0</grpc.version>
@@ -431,42 +430,21 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <showWarnings>true</showWarnings>
             <parameters>true</parameters>
-            <failOnWarning>${warnings.fail}</failOnWarning>
-            <fork>false</fork>
-            <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=io.stanchion -XepOpt:NullAway:UnannotatedSubPackages=io.stanchion.proto -Xep:NullAway:ERROR</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
+        </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir.version}</version>
+              </palantirJavaFormat>
+              <removeUnusedImports/>
+            </java>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -508,7 +486,7 @@
                 ${test.concurrency}
               </configurationParameters>
             </properties>
-            <forkCount>${test.jvms}</forkCount>
+            <forkCount>${it.jvms}</forkCount>
             <runOrder>alphabetical</runOrder>
             <argLine>${test.jvm.options}</argLine>
             <systemPropertyVariables>
@@ -516,7 +494,6 @@
               <seeds.fresh>${seeds.fresh}</seeds.fresh>
               <build.log>${build.log}</build.log>
               <build.module>${project.artifactId}</build.module>
-              <jetstream.servers>${jetstream.servers}</jetstream.servers>
             </systemPropertyVariables>
             <environmentVariables>
               <!-- Nodes run on the JDK of the build, with the same options on every machine. -->
@@ -598,6 +575,32 @@
         <archives>all</archives>
       </properties>
     </profile>
+    <profile>
+      <id>packaging</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>packaging</value>
+        </property>
+      </activation>
+      <properties>
+        <archives>all</archives>
+      </properties>
+    </profile>
+    <!-- A test that measures time must have the machine to itself. -->
+    <profile>
+      <id>resources</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>resources</value>
+        </property>
+      </activation>
+      <properties>
+        <test.jvms>1</test.jvms>
+        <it.jvms>1</it.jvms>
+      </properties>
+    </profile>
     <!-- As in the launcher: without these flags, each test JVM warns about Netty, Protobuf and RocksDB. -->
     <profile>
       <id>jdk24</id>
@@ -608,72 +611,66 @@
         <test.jdk.options>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jdk.options>
       </properties>
     </profile>
-    <!-- A profile, so that a quick build does not download the formatter. -->
+
+    <!-- mvn -Plint test-compile: the formatter, the warnings of javac, Error Prone and NullAway. They take six times as long as compiling. -->
     <profile>
-      <id>format</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <id>lint</id>
       <build>
+        <!-- In the usual directory, the compiler would find the classes up to date and not analyze them. -->
+        <directory>${project.basedir}/target/lint</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <failOnWarning>true</failOnWarning>
+                <compilerArgs>
+                  <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=io.stanchion -XepOpt:NullAway:UnannotatedSubPackages=io.stanchion.proto -Xep:NullAway:ERROR</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.self="override">
+                      <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
         <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <palantirJavaFormat>
-                  <version>${palantir.version}</version>
-                </palantirJavaFormat>
-                <removeUnusedImports/>
-              </java>
-            </configuration>
             <executions>
               <execution>
                 <id>format</id>
-                <phase>process-test-classes</phase>
+                <phase>validate</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- No static analysis and no archives. The launcher builds a checkout this way. -->
-    <profile>
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <properties>
-        <warnings.fail>false</warnings.fail>
-        <archives>none</archives>
-        <output.directory>target/quick</output.directory>
-      </properties>
-      <build>
-        <!-- In the same directory, a full build would find the classes up to date and not analyze them. -->
-        <directory>${project.basedir}/${output.directory}</directory>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.self="override"/>
-                </configuration>
               </execution>
             </executions>
           </plugin>

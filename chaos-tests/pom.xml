@@ -109,7 +109,7 @@
                 <ant antfile="${project.basedir}/add-on.xml" target="${archives}">
                   <property name="target" location="${project.build.directory}"/>
                   <property name="release" value="stanchion-${project.version}"/>
-                  <property name="deploy" location="${project.basedir}/../deploy/${output.directory}"/>
+                  <property name="deploy" location="${project.basedir}/../deploy/target"/>
                   <property name="jar" location="${project.build.directory}/${project.build.finalName}.jar"/>
                 </ant>
                 <!-- The launcher rebuilds if a source file is newer than this one. -->
@@ -165,7 +165,6 @@
           <forkCount>1</forkCount>
           <systemPropertyVariables>
             <archives>${archives}</archives>
-            <output.directory>${output.directory}</output.directory>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -15,7 +15,11 @@ jobs:
       - uses: ./.github/actions/verify
         with:
           java: 17
-          arguments: -Darchives=all
+      - name: Pack and try the archives of all platforms
+        uses: ./.github/actions/verify
+        with:
+          java: 17
+          arguments: -Dsuite=packaging
       - name: Put the add-on beside the other archives
         run: cp chaos-tests/target/stanchion-*.tar.gz* deploy/target
       - uses: actions/upload-artifact@v6

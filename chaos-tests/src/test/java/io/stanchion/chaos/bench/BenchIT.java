@@ -1,8 +1,9 @@
 package io.stanchion.chaos.bench;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.testkit.Soak;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The heavy workloads and the sizing run, at a tiny size. */
-@Soak
+@InSuite(Suite.OPERATIONS)
 class BenchIT {
     @Test
     void shouldRunEveryWorkload() {

@@ -1,10 +1,11 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The archives of a release, as users unpack them. */
 @EnabledIfSystemProperty(named = "archives", matches = "host|all", disabledReason = "this build packs no archive")
+@InSuite(Suite.PACKAGING)
 class ArchiveIT {
     private static final long BYTES_MAX = 60_000_000;
     private static final String WINDOWS = "windows-x86_64";
@@ -72,7 +74,6 @@ class ArchiveIT {
         assertThat(names(lib.resolve("native"), "")).hasSize(2); // for two C libraries, or for two processors
     }
 
-    @Soak
     @Test
     void shouldHoldLaunchersServiceAndLibraryForWindows() throws Exception {
         try (FileSystem zip = FileSystems.newFileSystem(archive(WINDOWS))) {
@@ -143,7 +144,7 @@ class ArchiveIT {
     private static Path archive(String name) throws IOException {
         Path module =
                 Path.of("..", name.equals("tests") ? "chaos-tests" : "deploy").toAbsolutePath();
-        try (Stream<Path> built = Files.list(module.resolve(System.getProperty("output.directory", "target")))) {
+        try (Stream<Path> built = Files.list(module.resolve("target"))) {
             String suffix = '-' + name + (name.equals(WINDOWS) ? ".zip" : ".tar.gz");
             return built.filter(file -> file.toString().endsWith(suffix))
                     .findAny()

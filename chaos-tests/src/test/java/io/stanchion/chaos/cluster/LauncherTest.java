@@ -48,8 +48,8 @@ class LauncherTest {
         program("mvn", """
                 echo '[INFO] Building node 0.1.0   [6/7]'
                 echo '[INFO] Compiling 12 source files'
-                mkdir -p chaos-tests/target/quick/stanchion-1/stanchion-1/lib
-                touch chaos-tests/target/quick/build.stamp""");
+                mkdir -p chaos-tests/target/stanchion-1/stanchion-1/lib
+                touch chaos-tests/target/build.stamp""");
     }
 
     @ParameterizedTest

@@ -1,9 +1,10 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.chaos.cluster.NodeNetworks.LinkImpairment;
-import io.stanchion.testkit.Soak;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A link applies its impairments. The kernel at its other end answers echo requests. */
-@Soak
+@InSuite(Suite.FAILOVER)
 class LossyLinksIT {
     private static final int TIMEOUT_MILLIS = 3_000;
     private static final long DELAY_MILLIS = 150;

@@ -1,5 +1,7 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,7 +13,6 @@ import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
 import io.stanchion.node.cli.command.ClusterCommand;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** An operator changes the members of a running cluster with {@code stanchion cluster}, while it is being published to. */
-@Soak
+@InSuite(Suite.OPERATIONS)
 class MembershipIT {
     private static final int PER_SECOND = 250;
     private static final int REFUSED = 1;

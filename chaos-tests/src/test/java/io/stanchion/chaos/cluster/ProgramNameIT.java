@@ -1,5 +1,7 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator of nats-streaming-server sees of this program under that name, and what differs under its own. */
+@InSuite(Suite.PACKAGING)
 class ProgramNameIT {
     private static final String REFERENCE = "nats-streaming-server";
     private static final Pattern MEMORY_STORE = Pattern.compile("memory store in (\\S+)");

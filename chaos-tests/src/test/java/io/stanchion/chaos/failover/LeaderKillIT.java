@@ -1,5 +1,7 @@
 package io.stanchion.chaos.failover;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** 100 000 messages, three processes, one SIGKILL. */
+@InSuite(Suite.FAILOVER)
 class LeaderKillIT {
     private static final int MESSAGES = 100_000;
     private static final long SEED = 1;

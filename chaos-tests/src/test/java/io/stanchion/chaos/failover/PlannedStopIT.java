@@ -1,5 +1,7 @@
 package io.stanchion.chaos.failover;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that are told to stop while clients with default options publish through them, many messages on their way at a time. */
+@InSuite(Suite.OPERATIONS)
 class PlannedStopIT {
 
     /** Less than the clients' own limit, so that the test notices the publishes that they time out. */

@@ -1,5 +1,7 @@
 package io.stanchion.chaos.failover;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,14 +14,13 @@ import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.workload.NumberedPayload;
 import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A leader whose disk becomes slow, as disks do before they die. */
-@Soak
+@InSuite(Suite.FAILOVER)
 class SlowLeaderIT {
     private static final long SLOW_MILLIS = 400;
 

@@ -1,5 +1,7 @@
 package io.stanchion.chaos.failover;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +15,6 @@ import io.stanchion.chaos.workload.NumberedPayload;
 import io.stanchion.chaos.workload.PublishLedger;
 import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A node whose disk was replaced, in a cluster whose log has been purged at the beginning. */
-@Soak
+@InSuite(Suite.FAILOVER)
 class WipedNodeIT {
     private static final int MESSAGES = 40_000;
     private static final int MESSAGE_BYTES = 1024;

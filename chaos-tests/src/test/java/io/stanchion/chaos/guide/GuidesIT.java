@@ -1,12 +1,13 @@
 package io.stanchion.chaos.guide;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Follows the guides for moving in and for a restore, with the executable and the real old server. */
+@InSuite(Suite.PACKAGING)
 class GuidesIT {
     private static final String SINGLE = "Move a single server";
     private static final String CLUSTER = "Move a cluster";
@@ -46,13 +48,11 @@ class GuidesIT {
         move(SINGLE, List.of(first), first.clientPort(), file -> file);
     }
 
-    @Soak
     @Test
     void shouldMoveACluster() throws Exception {
         move(CLUSTER, machines, machines.get(1).clientPort(), file -> file);
     }
 
-    @Soak
     @ParameterizedTest
     @CsvSource({SINGLE + ",1", CLUSTER + ",3"})
     void shouldMoveBehindANatsServer(String heading, int nodes) throws Exception {
@@ -118,7 +118,6 @@ class GuidesIT {
         });
     }
 
-    @Soak
     @Test
     void shouldRestoreTheBackupOfAService() throws Exception {
         for (GuideHost guideHost : machines) {

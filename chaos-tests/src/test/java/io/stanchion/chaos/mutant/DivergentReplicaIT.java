@@ -1,5 +1,7 @@
 package io.stanchion.chaos.mutant;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +14,6 @@ import io.stanchion.chaos.workload.NumberedPayload;
 import io.stanchion.chaos.workload.PublishLedger;
 import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One of three replicas diverges while clients work. The clients must not notice, and the replica must recover. */
-@Soak
+@InSuite(Suite.FAILOVER)
 class DivergentReplicaIT {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final int PER_SECOND = 200;

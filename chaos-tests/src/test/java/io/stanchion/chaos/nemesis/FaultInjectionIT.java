@@ -1,5 +1,7 @@
 package io.stanchion.chaos.nemesis;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +14,6 @@ import io.stanchion.chaos.workload.NumberedPayload;
 import io.stanchion.chaos.workload.PublishLedger;
 import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
-import io.stanchion.testkit.Soak;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Assumptions;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One fault of each family: acknowledged messages survive it, and the cluster recovers. */
-@Soak
+@InSuite(Suite.FAILOVER)
 class FaultInjectionIT {
     private static final Logger log = LoggerFactory.getLogger(FaultInjectionIT.class);
     private static final int MESSAGES = 500;

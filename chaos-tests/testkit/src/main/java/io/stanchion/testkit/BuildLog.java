@@ -1,5 +1,7 @@
 package io.stanchion.testkit;
 
+import org.junit.platform.engine.UniqueId.Segment;
+import java.util.List;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -67,13 +69,10 @@ public final class BuildLog implements TestExecutionListener {
         return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    /** The simple name of the top-level class. */
+    /** The simple name of the outermost class. A unique ID begins with the engine and that class. */
     private static String classOf(TestIdentifier test) {
-        Object source = test.getSource().orElse(null);
-        String name = source instanceof ClassSource type
-                ? type.getClassName()
-                : source instanceof MethodSource method ? method.getClassName() : test.getDisplayName();
-        return name.replaceAll(".*\\.|\\$.*", "");
+        List<Segment> path = test.getUniqueIdObject().getSegments();
+        return path.get(Math.min(1, path.size() - 1)).getValue().replaceAll(".*[.$]", "");
     }
 
     private void append(String line) {

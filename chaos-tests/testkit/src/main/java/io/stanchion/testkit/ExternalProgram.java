@@ -22,7 +22,7 @@ public enum ExternalProgram {
     NATS_STREAMING_SERVER("nats-streaming-server"),
     POSTGRES("postgres"),
     PROMTOOL("promtool"),
-    /** The programs in {@code .ci/clients}, which only {@code .ci/install -Psoak} installs. */
+    /** The programs in {@code .ci/clients}, which only {@code .ci/install -Dsuite=reference} installs. */
     STAN_CLIENT_GO("stan-client-go"),
     STAN_CLIENT_NODE("stan-client-node"),
     STAN_CLIENT_PYTHON("stan-client-python");

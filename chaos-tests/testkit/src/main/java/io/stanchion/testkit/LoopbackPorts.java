@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * listening on its first port, so concurrent builds do not collide. Within the block, ports are allocated round-robin. Thread-safe.
  */
 public final class LoopbackPorts {
-    private static final int LOWEST = 15_000;
+    private static final int LOWEST = 10_000;
     private static final int HIGHEST = 32_000;
-    private static final int BLOCK = 500;
+    private static final int BLOCK = 1_000;
     private static final int IN_A_ROW_MAX = 10;
     private static final int ATTEMPTS = 500;
     private static final AtomicInteger DRAWN = new AtomicInteger();

@@ -13,15 +13,17 @@ import java.util.stream.Stream;
 public enum Suite {
     /** All classes that name no suite. */
     GATE,
+    /** Nodes that die, slow down, lose their disk or diverge, and the tools that inject such faults. */
+    FAILOVER,
     /** JetStream on whole nodes: failover, storage, and channels that are also streams. */
     JETSTREAM,
     /** Leaf nodes, gateways and routes between whole nodes and other servers. */
     LINKS,
     /** SQL, fault tolerance, partitions, auto configuration and an external NATS server. */
     MODES,
-    /** What operators do to a running cluster: membership, planned stops, repair, import and benchmarks. */
+    /** What operators do to a running cluster: commands, membership, planned stops, import and benchmarks. */
     OPERATIONS,
-    /** The archives, the launcher, the Helm chart, the guides and the console in a browser. */
+    /** The archives, the program as a process, the Helm chart, the guides and the console in a browser. */
     PACKAGING,
     /** The same input to Stanchion and to the reference servers, and the client libraries of other languages. */
     REFERENCE,
@@ -35,14 +37,10 @@ public enum Suite {
     /** Maven sets this system property from {@code -Dsuite}. */
     static final String PROPERTY = "suite.selected";
 
-    /** The place of a test class. A nested class is where its outer class is. */
+    /** The place of a top-level test class, and of its nested classes. */
     public static Suite of(Class<?> testClass) {
         InSuite annotation = testClass.getAnnotation(InSuite.class);
-        if (annotation != null) {
-            return annotation.value();
-        }
-        Class<?> outer = testClass.getEnclosingClass();
-        return outer == null ? GATE : of(outer);
+        return annotation == null ? GATE : annotation.value();
     }
 
     /**

@@ -24,10 +24,12 @@ public final class SuiteFilter implements PostDiscoveryFilter {
                 selected.isEmpty() || classOf(test).map(Suite::of).equals(selected));
     }
 
-    /** The class that runs a test, which for an inherited method is not the class that declares it. */
+    /** The outermost class that runs a test. If the test or its nested class is inherited, another class declares it. */
     private static Optional<Class<?>> classOf(TestDescriptor test) {
-        return test.getSource().orElse(null) instanceof ClassSource source
-                ? Optional.of(source.getJavaClass())
-                : test.getParent().flatMap(SuiteFilter::classOf);
+        return test.getParent()
+                .flatMap(SuiteFilter::classOf)
+                .or(() -> test.getSource().orElse(null) instanceof ClassSource source
+                        ? Optional.of(source.getJavaClass())
+                        : Optional.empty());
     }
 }

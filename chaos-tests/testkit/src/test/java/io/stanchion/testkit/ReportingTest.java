@@ -35,8 +35,8 @@ class ReportingTest {
         runSample(new BuildLog(file.toString(), "testkit"));
         assertThat(Files.readAllLines(file))
                 .satisfiesExactly(
-                        line -> assertThat(line).isEqualTo("skip\tReportingTest\tneeds root"),
-                        line -> assertThat(line).startsWith("time\ttestkit\tReportingTest\tPT"));
+                        line -> assertThat(line).isEqualTo("skip\tSample\tneeds root"),
+                        line -> assertThat(line).startsWith("time\ttestkit\tSample\tPT"));
     }
 
     @Test

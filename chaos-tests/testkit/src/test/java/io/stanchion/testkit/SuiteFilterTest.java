@@ -21,13 +21,15 @@ class SuiteFilterTest {
         void runs() {}
     }
 
-    @InSuite(Suite.LINKS)
-    static class Linked {
-        @Test
-        void runs() {}
-
+    abstract static class Base {
         @Nested
         class Repeated extends Plain {}
+    }
+
+    @InSuite(Suite.LINKS)
+    static class Linked extends Base {
+        @Test
+        void runs() {}
     }
 
     static class Derived extends Linked {}
@@ -38,7 +40,7 @@ class SuiteFilterTest {
     }
 
     @Test
-    void shouldRunANestedClassWithItsOuterClassWhereverItsMethodsAreDeclared() {
+    void shouldRunANestedClassWithItsOuterClassWhereverItIsDeclared() {
         assertThat(found(Optional.of(Suite.LINKS), Plain.class, Linked.class))
                 .containsExactlyInAnyOrder("Linked", "Repeated");
     }

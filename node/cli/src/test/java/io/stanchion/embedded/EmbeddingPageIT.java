@@ -1,5 +1,7 @@
 package io.stanchion.embedded;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The examples of {@code deploy/docs/embedding.md}. */
 @Timeout(300)
+@InSuite(Suite.PACKAGING)
 class EmbeddingPageIT {
     @Test
     void shouldRunEveryJavaExampleOfThePage() {

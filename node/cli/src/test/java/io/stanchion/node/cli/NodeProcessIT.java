@@ -1,5 +1,9 @@
 package io.stanchion.node.cli;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +19,6 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -33,6 +36,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Execution(CONCURRENT)
+@InSuite(Suite.PACKAGING)
 class NodeProcessIT {
 
     @TempDir
@@ -97,7 +102,6 @@ class NodeProcessIT {
     }
 
     @Test
-    @Soak
     void shouldListThePortsForLinksInThePortsFile() throws Exception {
         int port = LoopbackPorts.free(4);
         Path file = Files.writeString(

@@ -1,5 +1,9 @@
 package io.stanchion.node.config;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.cli.process.PathValidator;
@@ -15,6 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives the files for Docker Compose and Docker Swarm to the programs that read them. No container is started. */
+@InSuite(Suite.PACKAGING)
+@Execution(CONCURRENT)
 class DockerFilesIT {
     private static final Path DOCKER = Documents.ROOT.resolve("deploy/docker");
     private static final String SECRET = "kq7Zr2Lw9Xv4Tn8Bc3Hs6Jd1Mf5Gy0Pa";

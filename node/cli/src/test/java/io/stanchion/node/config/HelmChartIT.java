@@ -1,5 +1,9 @@
 package io.stanchion.node.config;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
@@ -25,6 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Renders the chart, and gives the result to the programs that read it. */
+@InSuite(Suite.PACKAGING)
+@Execution(CONCURRENT)
 class HelmChartIT {
     private static final String ADMIN_LABEL = "stanchion.io/admin-of: orders";
     private static final String USERS = "auth.enabled=true,auth.secret.name=users";

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,7 +13,6 @@ import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
 import io.stanchion.testkit.TestAccountServer;
 import io.stanchion.testkit.TestOperator;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that fetch their accounts from an account server. */
+@Execution(CONCURRENT)
 class AccountServerIT {
     @Test
     void shouldFetchAnAccountAtItsFirstLoginAndRevokeItsUsersOnAllNodes() throws Exception {
@@ -95,7 +97,6 @@ class AccountServerIT {
     }
 
     @Test
-    @Soak
     void shouldFetchTheAccountOfALeafNodeAtItsLogin(@TempDir Path directory) throws Exception {
         TestOperator operator = new TestOperator();
         int port = LoopbackPorts.free(1);

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An operator's commands at a cluster with real clients, whichever node is asked. */
+@InSuite(Suite.OPERATIONS)
 class AdminCommandsIT extends ClusterTestBase {
 
     /** A durable with a window of two that acknowledges nothing, and four messages for it. */

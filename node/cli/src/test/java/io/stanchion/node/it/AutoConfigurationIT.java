@@ -1,9 +1,7 @@
 package io.stanchion.node.it;
 
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
@@ -11,7 +9,6 @@ import io.stanchion.embedded.NodeListener;
 import io.stanchion.embedded.Stanchion;
 import io.stanchion.node.cli.command.ClusterCommand;
 import io.stanchion.node.config.discovery.AutoConfiguration;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,52 +20,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import picocli.CommandLine;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-/** Clusters without a list of peers. */
-class AutoConfigurationIT {
-    private static final String CLUSTER = "auto";
-    private static final String FOUNDER = "bootstrap: true, bootstrap_wait: \"0s\"";
-
-    /** Never founds a cluster within a test, so the members have time to find it. */
-    private static final String SLOW_FOUNDER = "bootstrap: true, bootstrap_wait: \"1h\"";
-
-    private static final String THREE = "bootstrap_expect: 3";
-
-    @TempDir
-    private Path directory;
-
-    private final List<Node> nodes = new ArrayList<>();
-    private final Node a = new Node();
-    private final Node b = new Node();
-    private final Node c = new Node();
-    private int disks;
-
-    @AfterEach
-    void stopAll() {
-        nodes.parallelStream().forEach(Node::kill);
-    }
-
+/** Clusters without a list of peers, when nodes move, lose their disks or must be kept out. */
+@Execution(CONCURRENT)
+@InSuite(Suite.MODES)
+class AutoConfigurationIT extends AutoConfigurationTestBase {
     @Test
-    void shouldFormOneClusterOfSeveralFoundersAndTakeBackANodeThatLostItsDisk() throws Exception {
-        for (Node node : nodes) {
-            node.start(FOUNDER + ", " + THREE, a, b, c);
-        }
-        awaitCluster(a, b, c);
-        publish(b);
-        String lostId = a.id();
-
-        a.kill();
-        a.loseDisk();
-        a.start(SLOW_FOUNDER); // without routes: the members have to call it
-
-        awaitCluster(a, b, c);
-        assertThat(a.id()).isNotEqualTo(lostId);
-        awaitMessages(1, a);
-    }
-
-    @Test
-    @Soak
     void shouldServeNoClientBeforeTheExpectedMembersHaveJoined() throws Exception {
         b.start(THREE, a);
         a.start(FOUNDER);
@@ -81,7 +44,6 @@ class AutoConfigurationIT {
     }
 
     @Test
-    @Soak
     void shouldKeepIdsAndMessagesWhenAllNodesRestartAtOtherAddresses() throws Exception {
         startThree("", "", "");
         List<String> ids = List.of(a.id(), b.id(), c.id());
@@ -105,7 +67,6 @@ class AutoConfigurationIT {
     }
 
     @Test
-    @Soak
     void shouldStopASecondClusterThatWasFoundedWhileTheFirstWasDown() throws Exception {
         startThree("node_id: a", "node_id: b", "node_id: c");
         stopAll();
@@ -125,7 +86,6 @@ class AutoConfigurationIT {
     }
 
     @Test
-    @Soak
     void shouldAdmitNeitherARemovedNodeNorOneWithAnotherSecret() throws Exception {
         startThree("", "", "");
         Node outsider = new Node();
@@ -144,7 +104,6 @@ class AutoConfigurationIT {
     }
 
     @Test
-    @Soak
     void shouldFindEachOtherThroughAnExternalNatsServer() throws Exception {
         try (CoreNatsServer nats = new CoreNatsServer()) {
             for (Node node : nodes) {
@@ -160,7 +119,6 @@ class AutoConfigurationIT {
     }
 
     @Test
-    @Soak
     void shouldFoundNoClusterBesideOneThatItHearsOfButCannotReach() throws Exception {
         try (CoreNatsServer nats = new CoreNatsServer()) {
             a.streaming = nats.setting();
@@ -177,7 +135,6 @@ class AutoConfigurationIT {
     }
 
     @Test
-    @Soak
     void shouldKeepItsMessagesWhenThePeersAreDeletedAndAllRaftPortsChange() throws Exception {
         String peers = nodes.stream()
                 .map(node -> node.name + "=" + node.address() + ":" + (node.ports.peer() + 1))
@@ -204,143 +161,5 @@ class AutoConfigurationIT {
         a.start(FOUNDER + "\n" + ofA);
         awaitCluster(a, b, c);
         publish(a);
-    }
-
-    private static void publish(Node through) throws Exception {
-        Options options = new Options.Builder()
-                .natsUrl("nats://127.0.0.1:" + through.ports.client())
-                .connectWait(TIMEOUT)
-                .pubAckWait(TIMEOUT)
-                .build();
-        try (StreamingConnection session = NatsStreaming.connect(CLUSTER, "publisher", options)) {
-            session.publish("orders", new byte[1]);
-        }
-    }
-
-    /** All are ready, and each has exactly these members, at their present addresses. */
-    private static void awaitCluster(Node... members) {
-        await().ignoreException(IllegalStateException.class).untilAsserted(() -> {
-            Set<String> expected = Stream.of(members)
-                    .map(node -> node.id() + " " + node.address().replace(':', ' '))
-                    .collect(Collectors.toSet());
-            for (Node node : members) {
-                assertThat(node.failure).isEmpty();
-                assertThat(node.isReady()).as(node.state()).isTrue();
-                assertThat(node.members()).isEqualTo(expected);
-            }
-        });
-    }
-
-    private static void awaitMessages(long count, Node... members) {
-        for (Node node : members) {
-            await().until(() -> node.monitor().storedMessages(), stored -> stored == count);
-        }
-    }
-
-    private final class Node implements NodeListener {
-        private final String name = "node-" + nodes.size();
-        TestPorts ports = TestPorts.free();
-        String streaming = "";
-        volatile String failure = "";
-        private String disk = name;
-        private Stanchion server;
-
-        Node() {
-            nodes.add(this);
-        }
-
-        /** Returns at once. */
-        void start(String settings, Node... routes) throws IOException {
-            String urls =
-                    Stream.of(routes).map(node -> "nats://" + node.address()).collect(Collectors.joining("\", \""));
-            Files.writeString(file(), """
-                    listen: "127.0.0.1:%d"
-                    http: "127.0.0.1:%d"
-                    cluster { port: %d, routes: ["%s"] }
-                    streaming {
-                      id: %s, dir: "%s"
-                      %s
-                      cluster {
-                        raft_port: %d, secret: "known to the nodes of a test"
-                        election_timeout_first: "200ms", %s
-                        %s
-                      }
-                    }
-                    """.formatted(
-                            ports.client(),
-                            ports.monitor(),
-                            ports.peer(),
-                            urls,
-                            CLUSTER,
-                            data(),
-                            streaming,
-                            ports.peer() + 1,
-                            TestCluster.QUICK_FAILOVER,
-                            settings));
-            failure = "";
-            server = Stanchion.builder().configFile(file()).listener(this).startAsync();
-        }
-
-        @Override
-        public void onFailure(Throwable cause) {
-            failure = String.valueOf(cause.getMessage());
-        }
-
-        @Override
-        public void onRemoved() {
-            failure = "removed";
-        }
-
-        void kill() {
-            if (server != null) {
-                server.kill();
-                server = null;
-            }
-        }
-
-        void loseDisk() {
-            disk = "disk-" + ++disks;
-        }
-
-        Path file() {
-            return directory.resolve(name + ".conf");
-        }
-
-        Path data() {
-            return directory.resolve(disk);
-        }
-
-        String id() {
-            return AutoConfiguration.nodeIdOf(data());
-        }
-
-        String address() {
-            return "127.0.0.1:" + ports.peer();
-        }
-
-        boolean isReady() {
-            return server.isReady();
-        }
-
-        /** What a node that is still starting waits for; empty before its monitoring port is open. */
-        String state() {
-            try {
-                return monitor().page("/healthz").path("error").asText();
-            } catch (IllegalStateException e) {
-                return "";
-            }
-        }
-
-        /** ID, host and peer port of each. */
-        Set<String> members() throws IOException {
-            return Files.readAllLines(data().resolve("discovery")).stream()
-                    .skip(1)
-                    .map(line -> line.replaceFirst(" \\S+ \\S+$", ""))
-                    .collect(Collectors.toSet());
-        }
-
-        TestNode monitor() {
-            return new TestNode(name, CLUSTER, ports, directory, List.of(), (what, cause) -> {});
-        }
     }
 }

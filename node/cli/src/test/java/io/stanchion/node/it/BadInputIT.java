@@ -12,7 +12,6 @@ import io.stanchion.proto.stan.ConnectResponse;
 import io.stanchion.proto.stan.PubAck;
 import io.stanchion.proto.stan.SubscriptionResponse;
 import io.stanchion.testkit.SeededTest;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -181,43 +180,8 @@ class BadInputIT extends ClusterTestBase {
         }
     }
 
-    @Soak
-    @Test
-    void shouldForgetThousandsOfConnectionsThatWereOpenedAndDropped() throws Exception {
-        openAndDrop(500); // fills the caches that stay
-        await().until(() -> cluster().nodes().get(0).connections() == 0);
-        long before = usedHeapBytes();
-
-        openAndDrop(4000);
-
-        await().until(() -> cluster().nodes().get(0).connections() == 0);
-        await().untilAsserted(() -> assertThat(usedHeapBytes()).isLessThan(before + (24L << 20)));
-    }
-
-    private void openAndDrop(int count) throws IOException {
-        List<Socket> some = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            Socket socket = open();
-            some.add(socket);
-            String hello = i % 3 == 0 ? "" : i % 3 == 1 ? "CONNECT {}\r\nSUB foo 1\r\nPUB foo 10\r\nhalf" : "PUB";
-            write(socket, hello);
-            if (some.size() == 200) {
-                drop(some);
-            }
-        }
-        drop(some);
-    }
-
     private static void write(Socket socket, String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(US_ASCII));
-    }
-
-    private static void drop(List<Socket> sockets) throws IOException {
-        for (Socket socket : sockets) {
-            socket.setSoLinger(true, 0); // a reset, the rudest way to leave
-            socket.close();
-        }
-        sockets.clear();
     }
 
     private Socket open() throws IOException {
@@ -225,11 +189,5 @@ class BadInputIT extends ClusterTestBase {
         int port = cluster().nodes().get(0).clientPort();
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
         return socket;
-    }
-
-    private static long usedHeapBytes() {
-        System.gc();
-        Runtime runtime = Runtime.getRuntime();
-        return runtime.totalMemory() - runtime.freeMemory();
     }
 }

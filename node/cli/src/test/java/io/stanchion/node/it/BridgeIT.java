@@ -9,7 +9,6 @@ import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.proto.stan.StartPosition;
 import io.stanchion.proto.stan.SubscriptionRequest;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +77,6 @@ class BridgeIT {
     }
 
     @Test
-    @DisplayName("check 112")
     void shouldShowBothProtocolsTheSameSequencesAndTimes() throws IOException {
         RawSession client = session();
         client.publish("open.both", "a", "b");
@@ -142,7 +140,6 @@ class BridgeIT {
     }
 
     @Test
-    @DisplayName("check 113")
     void shouldHandADurableOverAtItsPositionAndBack() throws IOException {
         RawSession client = session();
         String consumer = "open:durable." + client.clientId() + ":d";
@@ -191,8 +188,6 @@ class BridgeIT {
     }
 
     @Test
-    @Soak
-    @DisplayName("check 114")
     void shouldLoseNothingAndRepeatNothingAcknowledgedWhenTheLeaderOfAMixedGroupDies() throws IOException {
         try (TestCluster three = TestCluster.startWith(EXPOSED, 3);
                 JetStreamClient puller = new JetStreamClient(new JetStreamServer.Nodes(three));
@@ -225,7 +220,6 @@ class BridgeIT {
     }
 
     @Test
-    @DisplayName("check 115")
     void shouldHideAChannelThatIsNotExposed() throws IOException {
         RawSession client = session();
         RawSubscription subscriber = client.subscribe("closed", BridgeIT::fromStart);
@@ -238,7 +232,6 @@ class BridgeIT {
     }
 
     @Test
-    @DisplayName("check 116")
     void shouldSkipADeletedMessageInDeliveriesOfNatsStreaming() throws IOException {
         RawSession client = session();
         client.publish("open.gap", "1", "2", "3");
@@ -294,7 +287,6 @@ class BridgeIT {
     }
 
     @Test
-    @Soak
     void shouldKeepGapsViewsAndSharedPositionsThroughARestart() throws Exception {
         try (JetStreamServer server = new JetStreamServer.Nodes(TestCluster.startWith(EXPOSED, 1));
                 JetStreamClient client = new JetStreamClient(server)) {

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.RawSubscription.sequences;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +12,6 @@ import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.StartPosition;
 import io.stanchion.proto.stan.SubscriptionRequest;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Exposed channels and views as an operator meets them. The clients are in another account than the home account, on a node that follows. */
-@Soak
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@InSuite(Suite.JETSTREAM)
 class BridgeOperationsIT {
     private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
             jetstream { expose: ["LAB/open.>"] }

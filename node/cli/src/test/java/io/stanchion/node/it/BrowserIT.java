@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page for operators in a real browser, if this machine has Chromium. */
+@InSuite(Suite.PACKAGING)
 class BrowserIT extends ClusterTestBase {
     private static final String EVIL = "<img src=x onerror=document.title='taken'>";
 

@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.ExternalProgram.STAN_CLIENT_GO;
 import static io.stanchion.testkit.ExternalProgram.STAN_CLIENT_NODE;
 import static io.stanchion.testkit.ExternalProgram.STAN_CLIENT_PYTHON;
@@ -16,7 +20,6 @@ import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -33,7 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * closes the subscription and the connection. The programs in {@code .ci/clients} take the URL, the cluster ID, and one name for the client
  * and its channel.
  */
-@Soak
+@InSuite(Suite.REFERENCE)
+@Execution(CONCURRENT)
 class ClientLibrariesIT {
     private static final int COUNT = 3;
 

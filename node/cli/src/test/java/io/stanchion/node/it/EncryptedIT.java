@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Encryption at rest, as clients and the finder of a disk see it. */
+@Execution(CONCURRENT)
 class EncryptedIT {
     private static final List<String> ENCRYPT = List.of("encrypt: true", "encryption_key: \"open sesame\"");
     private static final String[] SECRETS = {

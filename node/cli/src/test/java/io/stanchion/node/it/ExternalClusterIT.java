@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes with a log of their own, whose clients are at an external NATS server. */
+@Execution(CONCURRENT)
 class ExternalClusterIT {
     private CoreNatsServer nats;
     private TestCluster cluster;

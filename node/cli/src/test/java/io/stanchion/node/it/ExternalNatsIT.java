@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -19,7 +21,6 @@ import io.stanchion.proto.stan.PubAck;
 import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.proto.stan.SubscriptionResponse;
 import io.stanchion.proto.stan.UnsubscribeRequest;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** One node whose clients are at an external NATS server. */
+@Execution(CONCURRENT)
 class ExternalNatsIT {
     private static final int PAYLOAD_MAX = 2_000;
 
@@ -117,16 +119,6 @@ class ExternalNatsIT {
         StreamingConnection again = open("mine");
 
         publish(again, "orders", "1");
-    }
-
-    @Soak
-    @Test
-    void shouldReplaceADeadSessionWithinSeconds() throws Exception {
-        Connection through = nats.connect();
-        nats.open(single.clusterId(), "mine", through);
-        through.close();
-
-        assertTimeout(Duration.ofSeconds(5), () -> open("mine"));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +16,6 @@ import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.embedded.Stanchion;
 import io.stanchion.embedded.StanchionBuilder;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers with {@code ft_group}. Real processes are killed and frozen by the chaos profile {@code ft}. */
+@Execution(CONCURRENT)
 class FaultToleranceIT {
     private static final String CLUSTER = "ft";
     private static final int MEMBERS = 3;
@@ -98,7 +100,6 @@ class FaultToleranceIT {
         }
     }
 
-    @Soak
     @Test
     void shouldServeTheSameStreamsAndConsumersWhenTheStandbyTakesOver() throws Exception {
         Stanchion first = start(member(0, "shared", JetStreamServer.ENABLED + routes(0, 1)));

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.LinkKind.listen;
 import static io.stanchion.testkit.LinkKind.urls;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
@@ -13,7 +15,6 @@ import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
  * Links of all kinds to both real servers, with the default PING settings of each side. The longest of them ends a link after six minutes
  * without a PONG. It takes two nodes, because one with gateways cannot dial a hub.
  */
-@Soak
+@InSuite(Suite.LINKS)
 class IdleLinksIT {
     private static final Duration IDLE = Duration.ofMinutes(10);
 

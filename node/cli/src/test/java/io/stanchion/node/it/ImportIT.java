@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Moves a store that nats-streaming-server 0.25.6 has written into running nodes, and looks at it with a client. */
+@Execution(CONCURRENT)
 class ImportIT {
     private static final Path STORE = Path.of("src", "test", "resources", "old-stores", "plain");
 

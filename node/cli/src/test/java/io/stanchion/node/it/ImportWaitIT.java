@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -14,7 +16,6 @@ import io.nats.streaming.StreamingConnection;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.cli.command.ImportCommand;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** With {@code wait_for_import}, no client is served until an import has ended. */
+@Execution(CONCURRENT)
 class ImportWaitIT {
     /** Has two channels. The last message of "orders" is 12. */
     private static final Path STORE = Path.of("src", "test", "resources", "old-stores", "plain");
@@ -100,7 +102,6 @@ class ImportWaitIT {
         }
     }
 
-    @Soak
     @Test
     void shouldWaitOnAllNodesAndUnderAnyLeaderUntilAnOperatorOpens() throws Exception {
         try (CoreNatsServer nats = new CoreNatsServer();

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,7 +16,6 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
-import io.stanchion.testkit.Soak;
 import io.stanchion.testkit.TestOperator;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Which accounts have JetStream, with which limits, and how one account uses that of another. */
+@Execution(CONCURRENT)
 class JetStreamAccountsIT {
     private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
             jetstream {}
@@ -143,7 +145,6 @@ class JetStreamAccountsIT {
     }
 
     @Test
-    @Soak
     void shouldTakeJetStreamAndItsLimitsFromTheJwtOfAnAccount() throws Exception {
         TestOperator paying = new TestOperator();
         TestOperator other = paying.withNewAccount();

@@ -4,7 +4,6 @@ import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.JetStreamClient.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.util.List;
 
@@ -13,19 +12,19 @@ class JetStreamAcksIT {
     private static final String ADVISORY = "$JS.EVENT.ADVISORY.CONSUMER.";
 
     /** Returns the five deliveries of a new consumer, none of them acknowledged. */
-    private static List<JetStreamFrame> deliverFive(JetStreamClient js, String... fields) throws IOException {
+    static List<JetStreamFrame> deliverFive(JetStreamClient js, String... fields) throws IOException {
         js.createStreamOfFive();
         js.createConsumer(fields);
         return js.pull(5).receives(1, 2, 3, 4, 5);
     }
 
-    private static void storeOne(JetStreamClient js, String... consumerFields) throws IOException {
+    static void storeOne(JetStreamClient js, String... consumerFields) throws IOException {
         js.createStream();
         js.store("s.a");
         js.createConsumer(consumerFields);
     }
 
-    @JetStreamCheck(62)
+    @JetStreamCheck
     void shouldRaiseTheAckFloorWhenTheLowestMessageIsAcknowledged(JetStreamClient js) throws IOException {
         List<JetStreamFrame> deliveries = deliverFive(js);
         js.ack(deliveries.get(1), "+ACK");
@@ -34,7 +33,7 @@ class JetStreamAcksIT {
         js.assertAckFloor(2, 2);
     }
 
-    @JetStreamCheck(63)
+    @JetStreamCheck
     void shouldIgnoreRepeatedUnknownAndEarlyAcks(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer();
@@ -49,7 +48,7 @@ class JetStreamAcksIT {
         js.pull(3).receives(3, 4, 5);
     }
 
-    @JetStreamCheck(64)
+    @JetStreamCheck
     void shouldRedeliverAfterANakAndItsDelay(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer("'ack_wait':" + nanos(3_600_000));
@@ -65,7 +64,7 @@ class JetStreamAcksIT {
         assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(nanos(300));
     }
 
-    @JetStreamCheck(65)
+    @JetStreamCheck
     void shouldRedeliverAfterTheAckWait(JetStreamClient js) throws IOException {
         storeOne(js, "'ack_wait':" + nanos(300));
         long start = System.nanoTime();
@@ -75,19 +74,7 @@ class JetStreamAcksIT {
         assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(nanos(300));
     }
 
-    @Soak
-    @JetStreamCheck(65)
-    void shouldNotRedeliverWhileWorkIsInProgress(JetStreamClient js) throws IOException {
-        storeOne(js, "'ack_wait':" + nanos(1500));
-        JetStreamFrame delivery = js.pull(1).next();
-        for (int i = 0; i < 12; i++) {
-            js.pull(1, "'expires':" + nanos(200)).next().hasStatus("408 Request Timeout");
-            js.ack(delivery, "+WPI");
-        }
-        js.pull(1).next().isDelivery(1, 2);
-    }
-
-    @JetStreamCheck(66)
+    @JetStreamCheck
     void shouldFinishATerminatedMessageWithAnAdvisory(JetStreamClient js) throws IOException {
         JetStreamInbox advisories = js.subscribe(ADVISORY + "MSG_TERMINATED.S.C");
         JetStreamFrame first = deliverFive(js).get(0);
@@ -100,7 +87,7 @@ class JetStreamAcksIT {
         js.assertNothingToPull(js.newInbox());
     }
 
-    @JetStreamCheck(67)
+    @JetStreamCheck
     void shouldAcknowledgeAndPullInOneRequest(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer();
@@ -109,7 +96,7 @@ class JetStreamAcksIT {
         js.consumerInfo().has("'num_pending':2");
     }
 
-    @JetStreamCheck(68)
+    @JetStreamCheck
     void shouldWaitForEachBackoffValueInTurn(JetStreamClient js) throws IOException {
         storeOne(js, "'backoff':[" + nanos(200) + "," + nanos(600) + "]");
         long start = System.nanoTime();
@@ -121,7 +108,7 @@ class JetStreamAcksIT {
         assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(nanos(800));
     }
 
-    @JetStreamCheck(69)
+    @JetStreamCheck
     void shouldGiveUpAfterMaxDeliverWithAnAdvisory(JetStreamClient js) throws IOException {
         storeOne(js, "'max_deliver':2,'ack_wait':" + nanos(100));
         JetStreamInbox advisories = js.subscribe(ADVISORY + "MAX_DELIVERIES.S.C");
@@ -139,7 +126,7 @@ class JetStreamAcksIT {
         inbox.receives(2);
     }
 
-    @JetStreamCheck(70)
+    @JetStreamCheck
     void shouldFinishAllEarlierMessagesWithAckAll(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.putConsumer("C", "'ack_policy':'all'").succeeds();
@@ -148,7 +135,7 @@ class JetStreamAcksIT {
         js.consumerInfo().has("'num_ack_pending':2");
     }
 
-    @JetStreamCheck(71)
+    @JetStreamCheck
     void shouldFinishMessagesOnDeliveryWithAckNone(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.putConsumer("C", "'ack_policy':'none'").succeeds();
@@ -158,7 +145,7 @@ class JetStreamAcksIT {
         js.request(first.reply(), "+ACK").hasStatus("503");
     }
 
-    @JetStreamCheck(72)
+    @JetStreamCheck
     void shouldForgetDeletedAndPurgedMessages(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer();
@@ -172,17 +159,5 @@ class JetStreamAcksIT {
         js.assertAckFloor(2, 5);
         js.store("s.a");
         js.pull(1).receives(6);
-    }
-
-    @Soak
-    @JetStreamCheck(73)
-    void shouldRedeliverInOrderAlthoughMaxAckPendingIsReached(JetStreamClient js) throws IOException {
-        deliverFive(js, "'max_ack_pending':5,'ack_wait':" + nanos(1000));
-        js.store("s.a", "s.b");
-        JetStreamInbox inbox = js.pull(5);
-        for (int sequence = 1; sequence <= 5; sequence++) {
-            inbox.next().isDelivery(sequence, 2);
-        }
-        js.consumerInfo().has("'num_redelivered':5,'num_pending':2");
     }
 }

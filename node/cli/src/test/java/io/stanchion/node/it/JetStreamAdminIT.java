@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** What an operator sees of streams and their consumers, through a node that follows. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@InSuite(Suite.JETSTREAM)
 class JetStreamAdminIT {
     private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
             jetstream { domain: hub, expose: ["jobs"] }

@@ -60,7 +60,7 @@ class JetStreamBucketsIT {
                 .isEqualTo(errorCode);
     }
 
-    @JetStreamCheck(85)
+    @JetStreamCheck
     void shouldCreateAKeyOnlyIfItIsAbsentOrDeleted(JetStreamClient js) throws Exception {
         KeyValue bucket = newBucket(js.library(), 1);
         assertThat(bucket.create("a", "1".getBytes(UTF_8))).isEqualTo(1);
@@ -74,7 +74,7 @@ class JetStreamBucketsIT {
         assertThat(bucket.create("a", "4".getBytes(UTF_8))).isEqualTo(4);
     }
 
-    @JetStreamCheck(86)
+    @JetStreamCheck
     void shouldUpdateOnlyTheCurrentRevision(JetStreamClient js) throws Exception {
         KeyValue bucket = newBucket(js.library(), 5);
         long first = bucket.put("a", "1");
@@ -83,7 +83,7 @@ class JetStreamBucketsIT {
         assertRefused(10071, () -> bucket.update("a", "3", first));
     }
 
-    @JetStreamCheck(87)
+    @JetStreamCheck
     void shouldReportCurrentValuesAndThenChangesToAWatch(JetStreamClient js) throws Exception {
         KeyValue bucket = newBucket(js.library(), 5);
         KeyValueChanges ofEmptyBucket = new KeyValueChanges();
@@ -103,7 +103,7 @@ class JetStreamBucketsIT {
         assertThat(ofEmptyBucket.next(6)).containsExactly("a=1", "b=1", "c=1", "a=2", "b=2", "c DELETE");
     }
 
-    @JetStreamCheck(88)
+    @JetStreamCheck
     void shouldKeepAHistoryUntilTheKeyIsPurged(JetStreamClient js) throws Exception {
         KeyValue bucket = newBucket(js.library(), 3);
         for (int i = 1; i <= 5; i++) {
@@ -118,7 +118,7 @@ class JetStreamBucketsIT {
         assertThat(bucket.keys()).containsExactly("c");
     }
 
-    @JetStreamCheck(89)
+    @JetStreamCheck
     void shouldListBucketsWithValuesAndSize(JetStreamClient js) throws Exception {
         js.createStream();
         Connection connection = js.library();
@@ -132,7 +132,7 @@ class JetStreamBucketsIT {
                 .containsExactly("b", 2L, 2L * (30 + "$KV.b.a".length() + 1));
     }
 
-    @JetStreamCheck(90)
+    @JetStreamCheck
     void shouldStoreReplaceAndDeleteALargeObject(JetStreamClient js) throws Exception {
         ObjectStore store = newObjectStore(js.library());
         byte[] content = new byte[10 << 20];
@@ -150,7 +150,7 @@ class JetStreamBucketsIT {
         assertThat(store.getList()).extracting(ObjectInfo::getObjectName).containsExactly("other");
     }
 
-    @JetStreamCheck(90)
+    @JetStreamCheck
     void shouldLinkWatchAndSealObjects(JetStreamClient js) throws Exception {
         ObjectStore store = newObjectStore(js.library());
         ObjectInfo target = store.put("target", "content".getBytes(UTF_8));

@@ -8,16 +8,21 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A numbered check of JetStream's wire protocol. The test takes a {@link JetStreamClient}, and finds a server without streams. It runs once for
- * each {@link JetStreamServer.Kind} in the property {@code jetstream.servers}. {@code -Djetstream.checks=49-61,70} selects checks by number.
+ * A check of JetStream's wire protocol. The test takes a {@link JetStreamClient}, and finds a server without streams. In its own class it runs
+ * through a follower. The subclasses of {@link AllJetStreamChecks} repeat it on other servers.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @TestTemplate
 @ExtendWith(JetStreamCheckRuns.class)
 @interface JetStreamCheck {
-    int value();
-
     /** Whether the test expects a documented difference from nats-server. It does not run on that server then. */
     boolean differs() default false;
+
+    /** Chooses the server for the checks in the nested classes of a class. */
+    @Target(ElementType.TYPE)
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface On {
+        JetStreamServer.Kind value();
+    }
 }

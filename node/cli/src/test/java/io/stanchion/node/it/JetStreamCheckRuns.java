@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
 
-/** Runs a {@link JetStreamCheck} on each kind of server. The checks share the servers, which stop when all tests are done. */
+/** Runs a {@link JetStreamCheck} on the server that its class asks for. The checks share the servers, which stop when all tests are done. */
 final class JetStreamCheckRuns implements TestTemplateInvocationContextProvider {
     private static final Namespace NAMESPACE = Namespace.create(JetStreamCheckRuns.class);
 
@@ -30,38 +30,24 @@ final class JetStreamCheckRuns implements TestTemplateInvocationContextProvider 
     @Override
     public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(ExtensionContext context) {
         JetStreamCheck check = context.getRequiredTestMethod().getAnnotation(JetStreamCheck.class);
-        int number = check.value();
-        if (list("jetstream.checks", Integer.toString(number)).noneMatch(range -> contains(range, number))) {
-            return Stream.empty();
-        }
-        return list("jetstream.servers", "single")
-                .map(name -> JetStreamServer.Kind.valueOf(name.toUpperCase(Locale.ROOT)))
-                .filter(kind -> kind != JetStreamServer.Kind.REFERENCE || !check.differs())
-                .map(kind -> new Run(number, kind));
-    }
-
-    private static Stream<String> list(String property, String fallback) {
-        return Stream.of(System.getProperty(property, fallback).split(",", -1));
-    }
-
-    private static boolean contains(String range, int number) {
-        String[] ends = range.split("-", -1);
-        return Integer.parseInt(ends[0]) <= number && number <= Integer.parseInt(ends[ends.length - 1]);
+        JetStreamServer.Kind kind = context.getEnclosingTestClasses().stream()
+                .map(outer -> outer.getAnnotation(JetStreamCheck.On.class).value())
+                .findFirst()
+                .orElse(JetStreamServer.Kind.FOLLOWER);
+        return kind == JetStreamServer.Kind.REFERENCE && check.differs() ? Stream.empty() : Stream.of(new Run(kind));
     }
 
     private static final class Run extends TypeBasedParameterResolver<JetStreamClient>
             implements TestTemplateInvocationContext {
-        private final int number;
         private final JetStreamServer.Kind kind;
 
-        Run(int number, JetStreamServer.Kind kind) {
-            this.number = number;
+        Run(JetStreamServer.Kind kind) {
             this.kind = kind;
         }
 
         @Override
         public String getDisplayName(int invocationIndex) {
-            return "check " + number + " on " + kind;
+            return "on " + kind;
         }
 
         @Override

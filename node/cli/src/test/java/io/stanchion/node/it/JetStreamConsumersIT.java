@@ -19,7 +19,7 @@ class JetStreamConsumersIT {
         return js.api("CONSUMER." + subject, "'stream_name':'S','action':'" + action + "','config':{" + config + "}");
     }
 
-    @JetStreamCheck(38)
+    @JetStreamCheck
     void shouldNameAnEphemeralAndGiveItDefaults(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         JsonReply created = create(js, "CREATE.S", "", "")
@@ -29,7 +29,7 @@ class JetStreamConsumersIT {
         assertThat(created.text("/name")).hasSize(8);
     }
 
-    @JetStreamCheck(39)
+    @JetStreamCheck
     void shouldGiveADurableDefaults(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         create(js, "DURABLE.CREATE.S.D", "", "'durable_name':'D'," + EXPLICIT).has("""
@@ -40,7 +40,7 @@ class JetStreamConsumersIT {
         create(js, "DURABLE.CREATE.S.E", "", EXPLICIT).fails(400, 10018);
     }
 
-    @JetStreamCheck(40)
+    @JetStreamCheck
     void shouldTakeNameAndFilterFromTheSubject(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         create(js, "CREATE.S.E", "", "")
@@ -50,7 +50,7 @@ class JetStreamConsumersIT {
         create(js, "CREATE.S.G.s.a", "", "'filter_subject':'s.b'").fails(400, 10131);
     }
 
-    @JetStreamCheck(41)
+    @JetStreamCheck
     void shouldCreateOrUpdateAsTheActionSays(JetStreamClient js) throws IOException {
         js.createStream();
         String same = "'durable_name':'C'," + EXPLICIT;
@@ -63,7 +63,7 @@ class JetStreamConsumersIT {
                 .fails(500, 10012, "ack policy can not be updated");
     }
 
-    @JetStreamCheck(41)
+    @JetStreamCheck
     void shouldNotCreateAnEphemeralWithTheDefaultThresholdTwice(JetStreamClient js) throws IOException {
         js.createStream();
         js.subscribe("d.1"); // keeps the ephemeral alive
@@ -71,21 +71,21 @@ class JetStreamConsumersIT {
         create(js, "CREATE.S.E", "create", PUSH).fails(400, 10148);
     }
 
-    @JetStreamCheck(41)
+    @JetStreamCheck
     void shouldUpdateADurableWhoseDurableNameIsLeftOut(JetStreamClient js) throws IOException {
         js.createStream();
         js.createConsumer();
         create(js, "CREATE.S.C", "update", EXPLICIT + ",'max_deliver':2").has("'config':{'max_deliver':2}");
     }
 
-    @JetStreamCheck(42)
+    @JetStreamCheck
     void shouldRefuseAConsumerOfAnotherOrAMissingStream(JetStreamClient js) throws IOException {
         js.putConsumer("C").fails(404, 10059);
         js.createStream();
         js.api("CONSUMER.CREATE.S.C", "'stream_name':'X','config':{}").fails(400, 10056);
     }
 
-    @JetStreamCheck(43)
+    @JetStreamCheck
     void shouldStartWhereTheDeliverPolicySays(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         assertStart(js, "'all'", 0, 1, 2, 3, 4, 5);
@@ -99,7 +99,7 @@ class JetStreamConsumersIT {
         assertStart(js, "'last_per_subject','filter_subject':'s.>'", 3, 4, 5);
     }
 
-    @JetStreamCheck(43)
+    @JetStreamCheck
     void shouldStartAtTheTimeOfAMessage(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         Instant fifth = Instant.parse(js.getMessage(5).text("/message/time"));
@@ -119,7 +119,7 @@ class JetStreamConsumersIT {
         js.api("CONSUMER.DELETE.S.C").succeeds();
     }
 
-    @JetStreamCheck(44)
+    @JetStreamCheck
     void shouldRefuseBadFilters(JetStreamClient js) throws IOException {
         js.createStream();
         js.putConsumer("C", "'filter_subjects':['s.a','s.*']").fails(400, 10138);
@@ -128,7 +128,7 @@ class JetStreamConsumersIT {
         js.putConsumer("C", "'deliver_policy':'last_per_subject'").fails(400, 10094);
     }
 
-    @JetStreamCheck(45)
+    @JetStreamCheck
     void shouldRefuseSettingsThatDoNotFitPushOrPull(JetStreamClient js) throws IOException {
         js.createStream();
         js.putConsumer("C", "'deliver_subject':'d.*'").fails(400, 10079);
@@ -142,7 +142,7 @@ class JetStreamConsumersIT {
         js.putConsumer("C", "'rate_limit_bps':1000").fails(400, 10086);
     }
 
-    @JetStreamCheck(46)
+    @JetStreamCheck
     void shouldAcceptNoMoreBackoffValuesThanDeliveries(JetStreamClient js) throws IOException {
         js.createStream();
         String backoff = "'backoff':[" + nanos(1000) + "," + nanos(2000) + "]";
@@ -150,7 +150,7 @@ class JetStreamConsumersIT {
         js.putConsumer("C", EXPLICIT, backoff, "'max_deliver':2").has("'config':{'ack_wait':" + nanos(1000) + "}");
     }
 
-    @JetStreamCheck(47)
+    @JetStreamCheck
     void shouldLimitListAndDeleteConsumers(JetStreamClient js) throws IOException {
         js.createStream("'max_consumers':2");
         js.putConsumer("B").succeeds();
@@ -163,7 +163,7 @@ class JetStreamConsumersIT {
         js.putConsumer("C").succeeds();
     }
 
-    @JetStreamCheck(48)
+    @JetStreamCheck
     void shouldRecountPendingMessagesWhenTheFilterChanges(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer().has("'num_pending':5");
@@ -171,7 +171,7 @@ class JetStreamConsumersIT {
         js.pull(2).receives(2, 4);
     }
 
-    @JetStreamCheck(81)
+    @JetStreamCheck
     void shouldRemoveFinishedMessagesFromAWorkQueue(JetStreamClient js) throws IOException {
         js.createStreamOfFive("'retention':'workqueue'");
         js.createConsumer();
@@ -183,7 +183,7 @@ class JetStreamConsumersIT {
         js.getMessage(3).fails(404, 10037);
     }
 
-    @JetStreamCheck(81)
+    @JetStreamCheck
     void shouldGiveEachMessageOfAWorkQueueToOneConsumer(JetStreamClient js) throws IOException {
         js.createStream("'retention':'workqueue'");
         js.createConsumer("'filter_subject':'s.a'");
@@ -195,7 +195,7 @@ class JetStreamConsumersIT {
         js.putConsumer("D", EXPLICIT, "'filter_subject':'s.b'").succeeds();
     }
 
-    @JetStreamCheck(82)
+    @JetStreamCheck
     void shouldKeepAMessageInAWorkQueueAfterItsLastDelivery(JetStreamClient js) throws IOException {
         js.createStream("'retention':'workqueue'");
         js.store("s.a");
@@ -207,14 +207,14 @@ class JetStreamConsumersIT {
         js.getMessage(1).succeeds();
     }
 
-    @JetStreamCheck(83)
+    @JetStreamCheck
     void shouldStoreNothingWithoutInterest(JetStreamClient js) throws IOException {
         js.createStream("'retention':'interest'");
         js.publish("s.a", "x").has("'seq':1");
         js.assertState("'messages':0,'last_seq':1");
     }
 
-    @JetStreamCheck(84)
+    @JetStreamCheck
     void shouldRemoveAMessageWhenNoConsumerIsInterestedAnyMore(JetStreamClient js) throws IOException {
         js.createStream("'retention':'interest'");
         js.createConsumer();

@@ -29,7 +29,7 @@ class JetStreamCopiesIT {
         return new String(Base64.getDecoder().decode(get(js, name, sequence).text("/message/hdrs")), UTF_8);
     }
 
-    @JetStreamCheck(103)
+    @JetStreamCheck
     void shouldRepublishWithTheStoredHeadersAndThePreviousSequenceOfTheSubject(JetStreamClient js) throws IOException {
         js.tryCreateStream("'republish':{'src':'s.>','dest':'s.again.>'}")
                 .fails(500, 10052, "stream configuration for republish destination forms a cycle");
@@ -51,7 +51,7 @@ class JetStreamCopiesIT {
         assertThat(republished.next().hasHeader("Nats-Msg-Size", 4).body()).isEmpty();
     }
 
-    @JetStreamCheck(value = 103, differs = true)
+    @JetStreamCheck(differs = true)
     void shouldStoreARepublishedMessageInAnotherStreamButNotInALoop(JetStreamClient js) throws IOException {
         js.createStream("'republish':{'src':'s.>','dest':'t.>'}");
         createNamed(js, "T", "'subjects':['t.>'],'republish':{'src':'t.>','dest':'s.>'}")
@@ -66,7 +66,7 @@ class JetStreamCopiesIT {
         get(js, "T", 1).has("'message':{'subject':'t.a'}");
     }
 
-    @JetStreamCheck(104)
+    @JetStreamCheck
     void shouldStoreTheTransformedSubject(JetStreamClient js) throws IOException {
         js.tryCreateStream("'subject_transform':{'src':'s..a','dest':'y'}").fails(400, 10155);
         js.tryCreateStream("'subject_transform':{'src':'s.*','dest':'y.{{wildcard(2)}}'}")
@@ -77,7 +77,7 @@ class JetStreamCopiesIT {
         js.getMessage(2).has("'message':{'subject':'s.c'}");
     }
 
-    @JetStreamCheck(105)
+    @JetStreamCheck
     void shouldGiveConsumersTheLimitsOfTheirStream(JetStreamClient js) throws IOException {
         js.createStream("'consumer_limits':{'max_ack_pending':10,'inactive_threshold':600000000000}");
         js.createConsumer().has("'config':{'max_ack_pending':10,'inactive_threshold':600000000000}");
@@ -87,7 +87,7 @@ class JetStreamCopiesIT {
         js.updateStream("'consumer_limits':{'max_ack_pending':9}").fails(500, 10069);
     }
 
-    @JetStreamCheck(106)
+    @JetStreamCheck
     void shouldMirrorWithTheSameSequencesAndTimes(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.deleteMessage(1).succeeds();
@@ -109,7 +109,7 @@ class JetStreamCopiesIT {
         createNamed(js, "N", "'mirror':{'name':'S'},'subjects':['n']").fails(400, 10034);
     }
 
-    @JetStreamCheck(value = 106, differs = true)
+    @JetStreamCheck(differs = true)
     void shouldSourceWithNewSequencesAndSayWhereFrom(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         String source = "{'name':'S','opt_start_seq':2,'subject_transforms':[{'src':'s.a','dest':'t.a'}]}";
@@ -134,7 +134,7 @@ class JetStreamCopiesIT {
         js.updateStream("'sources':[{'name':'T'}]").fails(500, 10052, "detected cycle");
     }
 
-    @JetStreamCheck(106)
+    @JetStreamCheck
     void shouldWaitForAnOriginAndFollowOneThatIsCreatedAgain(JetStreamClient js) throws IOException {
         createNamed(js, "T", "'sources':[{'name':'S'}]").succeeds();
         createNamed(js, "M", "'mirror':{'name':'S'},'mirror_direct':true,'allow_direct':true")
@@ -153,7 +153,7 @@ class JetStreamCopiesIT {
         awaitState(js, "M", "'messages':3,'last_seq':3");
     }
 
-    @JetStreamCheck(106)
+    @JetStreamCheck
     void shouldKeepTheMessagesOfAWorkQueueUntilTheCopyHasRoomForThem(JetStreamClient js) throws IOException {
         js.createStreamOfFive("'retention':'workqueue'");
         createNamed(js, "T", "'sources':[{'name':'S'}],'max_msgs':2,'discard':'new'")
@@ -166,7 +166,7 @@ class JetStreamCopiesIT {
         awaitState(js, "T", "'messages':5");
     }
 
-    @JetStreamCheck(value = 106, differs = true)
+    @JetStreamCheck(differs = true)
     void shouldCountACopyAsInterestUntilItIsDeleted(JetStreamClient js) throws IOException {
         js.createStream("'retention':'interest'");
         createNamed(js, "M", "'mirror':{'name':'S'},'max_msgs':1,'discard':'new'")
@@ -179,7 +179,7 @@ class JetStreamCopiesIT {
         awaitState(js, "S", "'messages':0");
     }
 
-    @JetStreamCheck(106)
+    @JetStreamCheck
     void shouldCopyRollUpsAndDropDuplicatesOfSeveralSources(JetStreamClient js) throws IOException {
         js.createStream("'allow_rollup_hdrs':true");
         createNamed(js, "O", "'subjects':['o']").succeeds();

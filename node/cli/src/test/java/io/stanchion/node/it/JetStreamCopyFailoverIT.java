@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.JetStreamCopiesIT.createNamed;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -10,14 +14,14 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.api.MessageInfo;
-import io.stanchion.testkit.Soak;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Mirrors and sources across leader changes and restarts, and with large messages. */
-@Soak
+@InSuite(Suite.JETSTREAM)
+@Execution(CONCURRENT)
 class JetStreamCopyFailoverIT {
     private static final int ROUNDS = 4;
     private static final int PAIRS = 1_500;

@@ -1,8 +1,11 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,7 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Deliveries that need more than the leader's memory: large messages, and messages on disk. The client is at a follower. */
-@Soak
+@InSuite(Suite.JETSTREAM)
+@Execution(CONCURRENT)
 class JetStreamDeliveryIT {
     private static final int MESSAGES = 9_000;
 

@@ -1,12 +1,13 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.testkit.Soak;
 import org.junit.jupiter.api.Test;
 
-@Soak
+@InSuite(Suite.JETSTREAM)
 class JetStreamDiskFullIT {
     @Test
     void shouldRefuseOnlyPublishesWhileTheDiskIsNearlyFull() throws Exception {

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.JetStreamClient.nanos;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
@@ -16,7 +18,6 @@ import io.nats.client.KeyValue;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.PushSubscribeOptions;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** What JetStream promises when the leader is lost. Each test has a cluster of its own. */
+@Execution(CONCURRENT)
 class JetStreamFailoverIT {
     private static final int PUBLISHERS = 4;
     private static final int ACKS_PER_PHASE = 20;
@@ -75,7 +77,6 @@ class JetStreamFailoverIT {
     }
 
     @Test
-    @DisplayName("check 91")
     void shouldKeepEveryAcknowledgedMessageOnceWhenTheLeaderDies() throws Exception {
         JetStreamClient js = start();
         eventually(js::createStream); // an election on a busy machine can refuse it
@@ -152,9 +153,7 @@ class JetStreamFailoverIT {
     }
 
     /** A request has ended before its messages are acknowledged, so no redelivery can be on its way while an ack is. */
-    @Soak
     @Test
-    @DisplayName("check 92")
     void shouldNotRedeliverAMessageWhoseAckWasAnswered() throws IOException {
         JetStreamClient js = start();
         js.createStream();
@@ -188,9 +187,7 @@ class JetStreamFailoverIT {
         js.consumerInfo().has("'num_ack_pending':0,'num_pending':0,'ack_floor':{'stream_seq':" + count + "}");
     }
 
-    @Soak
     @Test
-    @DisplayName("check 93")
     void shouldServeOrEndAWaitingPullWhenTheLeaderDies() throws IOException {
         JetStreamClient js = start();
         js.createStream();
@@ -208,9 +205,7 @@ class JetStreamFailoverIT {
         assertThat(frame.sequence()).isEqualTo(1);
     }
 
-    @Soak
     @Test
-    @DisplayName("check 94")
     void shouldShowEachMessageOnceAndInOrderToOrderedConsumersAndWatches() throws Exception {
         JetStreamClient js = start();
         js.createStream();
@@ -240,9 +235,7 @@ class JetStreamFailoverIT {
         }
     }
 
-    @Soak
     @Test
-    @DisplayName("check 95")
     void shouldConfirmNothingWithoutAMajority() throws IOException {
         cluster = closing(TestCluster.unstarted(index -> JetStreamServer.ENABLED, 3, List.of(ProxiedPeers.LISTEN)));
         ProxiedPeers network = closing(new ProxiedPeers(cluster));
@@ -269,7 +262,6 @@ class JetStreamFailoverIT {
     }
 
     @Test
-    @Soak
     void shouldEndAWaitingPullWhenTheOnlyNodeStops() throws IOException {
         cluster = closing(TestCluster.startWith(JetStreamServer.ENABLED, 1));
         JetStreamClient js = closing(new JetStreamClient(new JetStreamServer.Nodes(cluster)));

@@ -1,9 +1,11 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.SeededTest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -11,6 +13,7 @@ import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 
 /** One client sends seeded hostile requests, headers, pulls and acks. The node must survive them and their replay, and keep what another client has stored. */
+@InSuite(Suite.JETSTREAM)
 class JetStreamFuzzIT {
     private static final List<String> NUMBERS = words(
             "0 1 1 2 2 3 7 100 -1 100000000 2147483647 2147483648 4611686018427387903 4611686018427387904 9223372036854775807 -9223372036854775808");
@@ -23,7 +26,7 @@ class JetStreamFuzzIT {
             words("r.a r.a r.a r.a r.a r.b r.* > nobody F0.a $JS.API.STREAM.DELETE.S _STAN.discover.x");
     private static final List<String> ACKS = words("+ACK +ACK -NAK +WPI +TERM +NXT \u00ff");
 
-    private final Random random = new Random(Long.getLong("seed", 1));
+    private final Random random = new Random();
 
     private long deliveries;
 
@@ -31,14 +34,9 @@ class JetStreamFuzzIT {
         return List.of(text.split(" ", -1));
     }
 
-    @Test
-    void shouldSurviveHostileRequests() throws Exception {
-        survive(1, 600);
-    }
-
-    @Soak
-    @Test
-    void shouldSurviveManyHostileRequestsAndRestarts() throws Exception {
+    @SeededTest
+    void shouldSurviveHostileRequestsAndRestarts(long seed) throws Exception {
+        random.setSeed(seed);
         survive(3, 8_000);
 
         assertThat(deliveries).as("the requests have reached working consumers").isGreaterThan(100);

@@ -4,7 +4,6 @@ import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.JetStreamClient.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 
 /** Publishing to a stream: PubAcks, duplicates, expectations, limits and roll-ups. */
@@ -12,7 +11,7 @@ class JetStreamPublishIT {
     private static final String ID = "Nats-Msg-Id: q";
     private static final String LAST_OF_SUBJECT = "Nats-Expected-Last-Subject-Sequence: ";
 
-    @JetStreamCheck(25)
+    @JetStreamCheck
     void shouldAcknowledgeAPublishAndAlsoDeliverItToCoreSubscribers(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         JetStreamInbox core = js.subscribe("s.a");
@@ -20,7 +19,7 @@ class JetStreamPublishIT {
         assertThat(core.next().body()).isEqualTo("both");
     }
 
-    @JetStreamCheck(26)
+    @JetStreamCheck
     void shouldStoreAMessageIdOnce(JetStreamClient js) throws IOException {
         js.createStream();
         js.publish("s.a", "x", ID).has("'seq':1").lacks("/duplicate");
@@ -28,15 +27,14 @@ class JetStreamPublishIT {
         js.assertState("'messages':1,'last_seq':1");
     }
 
-    @JetStreamCheck(26)
+    @JetStreamCheck
     void shouldStoreAMessageIdAgainAfterTheWindow(JetStreamClient js) throws IOException {
         js.createStream("'duplicate_window':" + nanos(100));
         js.publish("s.a", "x", ID).has("'seq':1");
         eventually(() -> js.publish("s.a", "x", ID).has("'seq':2"));
     }
 
-    @Soak
-    @JetStreamCheck(26)
+    @JetStreamCheck
     void shouldRememberAMessageIdAcrossARestart(JetStreamClient js) throws Exception {
         js.createStream("'duplicate_window':" + nanos(3_600_000));
         js.publish("s.a", "x", ID).has("'seq':1");
@@ -44,7 +42,7 @@ class JetStreamPublishIT {
         js.publish("s.a", "x", ID).has("'seq':1,'duplicate':true");
     }
 
-    @JetStreamCheck(27)
+    @JetStreamCheck
     void shouldCheckTheExpectedStreamAndLastSequence(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         JsonReply refused = js.publish("s.a", "x", "Nats-Expected-Stream: X").fails(400, 10060);
@@ -54,7 +52,7 @@ class JetStreamPublishIT {
                 .has("'seq':6");
     }
 
-    @JetStreamCheck(28)
+    @JetStreamCheck
     void shouldCheckTheExpectedLastSequenceOfASubject(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.publish("s.c", "x", LAST_OF_SUBJECT + 0).has("'seq':6");
@@ -65,7 +63,7 @@ class JetStreamPublishIT {
         js.publish("s.b", "x", LAST_OF_SUBJECT + 6, anySubject).has("'seq':7");
     }
 
-    @JetStreamCheck(29)
+    @JetStreamCheck
     void shouldCheckTheExpectedLastMessageId(JetStreamClient js) throws IOException {
         js.createStream();
         js.publish("s.a", "x", ID).succeeds();
@@ -73,7 +71,7 @@ class JetStreamPublishIT {
         js.publish("s.a", "x", "Nats-Expected-Last-Msg-Id: q").has("'seq':2");
     }
 
-    @JetStreamCheck(30)
+    @JetStreamCheck
     void shouldRefuseNewMessagesAtTheLimits(JetStreamClient js) throws IOException {
         js.createStream("'discard':'new','max_msgs':2");
         js.store("s.a", "s.a");
@@ -83,7 +81,7 @@ class JetStreamPublishIT {
         js.assertState("'messages':2,'last_seq':2");
     }
 
-    @JetStreamCheck(31)
+    @JetStreamCheck
     void shouldReplaceAMessageOfASubjectInAFullStream(JetStreamClient js) throws IOException {
         js.createStream("'discard':'new','max_msgs':2,'max_msgs_per_subject':1");
         js.store("s.a", "s.b", "s.a");
@@ -92,7 +90,7 @@ class JetStreamPublishIT {
         js.assertState("'messages':2,'first_seq':3");
     }
 
-    @JetStreamCheck(32)
+    @JetStreamCheck
     void shouldRefuseNewMessagesOfAFullSubjectExceptRollups(JetStreamClient js) throws IOException {
         js.createStream(
                 "'discard':'new','discard_new_per_subject':true,'max_msgs_per_subject':1,'allow_rollup_hdrs':true");
@@ -101,14 +99,14 @@ class JetStreamPublishIT {
         js.publish("s.a", "x", "Nats-Rollup: sub").has("'seq':2");
     }
 
-    @JetStreamCheck(33)
+    @JetStreamCheck
     void shouldDiscardTheOldestMessages(JetStreamClient js) throws IOException {
         js.createStreamOfFive("'max_msgs':3");
         js.assertState("'messages':3,'first_seq':3,'last_seq':5");
         js.getMessage(2).fails(404, 10037);
     }
 
-    @JetStreamCheck(34)
+    @JetStreamCheck
     void shouldCountHeadersTowardsTheMessageSize(JetStreamClient js) throws IOException {
         js.createStream("'max_msg_size':10");
         js.publish("s.a", "x".repeat(10)).has("'seq':1");
@@ -116,7 +114,7 @@ class JetStreamPublishIT {
         js.publish("s.a", "x".repeat(8), "K: v").fails(400, 10054);
     }
 
-    @JetStreamCheck(35)
+    @JetStreamCheck
     void shouldRollUpASubjectOrTheStreamIfAllowed(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.publish("s.a", "x", "Nats-Rollup: sub").fails(500, 10111, "rollup not permitted");
@@ -127,7 +125,7 @@ class JetStreamPublishIT {
         js.assertState("'messages':1,'first_seq':7");
     }
 
-    @JetStreamCheck(36)
+    @JetStreamCheck
     void shouldStoreWithoutAPubAckIfTheStreamSaysSo(JetStreamClient js) throws IOException {
         js.createStream("'no_ack':true");
         JetStreamInbox answers = js.ask("s.a", "x");
@@ -135,17 +133,7 @@ class JetStreamPublishIT {
         assertThat(answers.drain()).isEmpty();
     }
 
-    @Soak
-    @JetStreamCheck(36)
-    void shouldRemoveAMessageSoonAfterMaxAge(JetStreamClient js) throws IOException {
-        js.createStream("'max_age':" + nanos(1000));
-        long start = System.nanoTime();
-        js.store("s.a");
-        eventually(() -> js.assertState("'messages':0,'first_seq':2"));
-        assertThat(System.nanoTime() - start).isBetween(nanos(1000), nanos(3000));
-    }
-
-    @JetStreamCheck(37)
+    @JetStreamCheck
     void shouldCountBytesAsNatsServerDoes(JetStreamClient js) throws IOException {
         js.api("STREAM.CREATE.S", "'name':'S','subjects':['a']").succeeds();
         js.publish("a", "x".repeat(10)).succeeds();

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +9,6 @@ import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.PublishAck;
-import io.stanchion.testkit.Soak;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** One publisher that does not wait for its PubAcks, through a follower. */
-@Soak
+@InSuite(Suite.JETSTREAM)
 class JetStreamPublishOrderIT {
     private static final int MESSAGES = 4_000;
     private static final int LARGE_EVERY = 1_000;

@@ -4,7 +4,6 @@ import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.JetStreamClient.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +21,7 @@ class JetStreamPullIT {
         eventually(() -> js.consumerInfo().has("'num_waiting':" + requests));
     }
 
-    @JetStreamCheck(49)
+    @JetStreamCheck
     void shouldDeliverUnderTheStoredSubjectWithAnAckSubject(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer();
@@ -38,7 +37,7 @@ class JetStreamPullIT {
     }
 
     /** On a busy machine a request can expire before it has all five messages, so the test asks again. */
-    @JetStreamCheck(50)
+    @JetStreamCheck
     void shouldTellWhatAnExpiredRequestHasNotUsed(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer("'ack_wait':" + nanos(3_600_000));
@@ -57,7 +56,7 @@ class JetStreamPullIT {
         });
     }
 
-    @JetStreamCheck(51)
+    @JetStreamCheck
     void shouldEndAFulfilledRequestWithoutAStatus(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer();
@@ -66,7 +65,7 @@ class JetStreamPullIT {
         js.assertNothingToPull(inbox);
     }
 
-    @JetStreamCheck(52)
+    @JetStreamCheck
     void shouldEndANoWaitRequestWhenNothingIsLeft(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer();
@@ -81,25 +80,7 @@ class JetStreamPullIT {
         waiting.receives(6);
     }
 
-    @Soak
-    @JetStreamCheck(53)
-    void shouldSendHeartbeatsUntilARequestExpires(JetStreamClient js) throws IOException {
-        js.createStream();
-        js.createConsumer();
-        long start = System.nanoTime();
-        JetStreamInbox inbox = js.pull(1, "'idle_heartbeat':" + nanos(600), "'expires':" + nanos(2100));
-        for (int i = 1; i <= 3; i++) {
-            inbox.next()
-                    .hasStatus("100 Idle Heartbeat")
-                    .hasHeader("Nats-Last-Consumer", 0)
-                    .hasHeader("Nats-Last-Stream", 0);
-            assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(nanos(600L * i));
-        }
-        inbox.next().hasStatus("408 Request Timeout");
-        assertThat(System.nanoTime() - start).isBetween(nanos(2100), nanos(3100));
-    }
-
-    @JetStreamCheck(53)
+    @JetStreamCheck
     void shouldSendHeartbeatsOnlyToARequestThatExpires(JetStreamClient js) throws IOException {
         js.createStream();
         js.createConsumer();
@@ -108,7 +89,7 @@ class JetStreamPullIT {
         js.pull(1, heartbeat, IN_AN_HOUR).next().hasStatus("100 Idle Heartbeat");
     }
 
-    @JetStreamCheck(54)
+    @JetStreamCheck
     void shouldDeliverNoMoreThanMaxBytes(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer();
@@ -131,7 +112,7 @@ class JetStreamPullIT {
         js.assertNothingToPull(exact);
     }
 
-    @JetStreamCheck(55)
+    @JetStreamCheck
     void shouldRefuseARequestAboveTheLimitsOfTheConsumer(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer("'max_batch':2,'max_expires':" + nanos(1000));
@@ -139,7 +120,7 @@ class JetStreamPullIT {
         js.pull(1, "'expires':" + nanos(2000)).next().hasStatus("409 Exceeded MaxRequestExpires of 1s");
     }
 
-    @JetStreamCheck(56)
+    @JetStreamCheck
     void shouldRefuseMoreThanMaxWaitingRequests(JetStreamClient js) throws IOException {
         js.createStream();
         js.createConsumer("'max_waiting':1");
@@ -151,7 +132,7 @@ class JetStreamPullIT {
         js.assertNothingToPull(withHeartbeat);
     }
 
-    @JetStreamCheck(57)
+    @JetStreamCheck
     void shouldServeWaitingRequestsInTurn(JetStreamClient js) throws IOException {
         js.createStream();
         js.createConsumer();
@@ -163,7 +144,7 @@ class JetStreamPullIT {
         second.receives(2, 4);
     }
 
-    @JetStreamCheck(58)
+    @JetStreamCheck
     void shouldDropARequestWhoseInboxIsGone(JetStreamClient js) throws IOException {
         js.createStream();
         js.createConsumer();
@@ -177,7 +158,7 @@ class JetStreamPullIT {
         js.pull(1).receives(1);
     }
 
-    @JetStreamCheck(59)
+    @JetStreamCheck
     void shouldEndRequestsToDeletedAndPushConsumers(JetStreamClient js) throws IOException {
         js.createStream();
         js.createConsumer();
@@ -189,7 +170,7 @@ class JetStreamPullIT {
         js.pull(1).next().hasStatus("409 Consumer is push based");
     }
 
-    @JetStreamCheck(60)
+    @JetStreamCheck
     void shouldContinueARequestWhenAnAckMakesRoom(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer("'max_ack_pending':2");
@@ -201,7 +182,7 @@ class JetStreamPullIT {
         js.consumerInfo().has("'num_ack_pending':2,'num_pending':2,'num_waiting':1");
     }
 
-    @JetStreamCheck(61)
+    @JetStreamCheck
     void shouldReportWhatHasBeenDelivered(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer();

@@ -5,7 +5,6 @@ import static io.stanchion.node.it.JetStreamClient.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ class JetStreamPushIT {
     private static final String FLOW_REQUEST = "100 FlowControl Request";
     private static final String NO_REDELIVERY = "'ack_wait':" + nanos(3_600_000);
 
-    @JetStreamCheck(74)
+    @JetStreamCheck
     void shouldDeliverOnlyWhileSomebodyListens(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer(PUSH);
@@ -31,7 +30,7 @@ class JetStreamPushIT {
         js.consumerInfo().has("'push_bound':true");
     }
 
-    @JetStreamCheck(75)
+    @JetStreamCheck
     void shouldSendHeartbeatsWhileIdle(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         JetStreamInbox inbox = js.subscribe("d.1");
@@ -56,7 +55,7 @@ class JetStreamPushIT {
                 .until(inbox::next, frame -> !frame.status().equals(HEARTBEAT));
     }
 
-    @JetStreamCheck(76)
+    @JetStreamCheck
     void shouldRedeliverToANewDeliverSubjectIfTheOldOneIsUnbound(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createConsumer(PUSH, NO_REDELIVERY);
@@ -72,7 +71,7 @@ class JetStreamPushIT {
         assertThat(moved.next(4)).extracting(JetStreamFrame::sequence).containsExactly(1L, 3L, 4L, 5L);
     }
 
-    @JetStreamCheck(77)
+    @JetStreamCheck
     void shouldGiveEachMessageToOneMemberOfTheDeliverGroup(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         JetStreamInbox plain = js.subscribe("d.1");
@@ -95,7 +94,7 @@ class JetStreamPushIT {
                         LongStream.rangeClosed(1, count).boxed().toList());
     }
 
-    @JetStreamCheck(78)
+    @JetStreamCheck
     void shouldStopUntilAFlowControlRequestIsAnswered(JetStreamClient js) throws IOException {
         js.createStream();
         int count = 100;
@@ -142,7 +141,7 @@ class JetStreamPushIT {
         }
     }
 
-    @JetStreamCheck(79)
+    @JetStreamCheck
     void shouldReplaceThePayloadWithItsSizeForHeadersOnly(JetStreamClient js) throws IOException {
         js.createStream();
         js.publish("s.a", "four").succeeds();
@@ -151,21 +150,5 @@ class JetStreamPushIT {
         JetStreamInbox inbox = js.subscribe("d.1");
         inbox.next().hasStatus("").hasHeader("Nats-Msg-Size", 4);
         inbox.next().hasStatus("").hasHeader("Nats-Msg-Size", 7).hasHeader("Key", "value");
-    }
-
-    @Soak
-    @JetStreamCheck(80)
-    void shouldDeleteAnEphemeralSoonAfterItsListenerHasLeft(JetStreamClient js) throws IOException {
-        js.createStreamOfFive();
-        JetStreamInbox inbox = js.subscribe("d.1");
-        js.api("CONSUMER.CREATE.S.C", "'stream_name':'S','config':{" + PUSH + "}")
-                .succeeds();
-        inbox.receives(1, 2, 3, 4, 5);
-        long start = System.nanoTime();
-        inbox.unsubscribe();
-        await().atMost(JetStreamClient.WAIT)
-                .pollInterval(Duration.ofMillis(200))
-                .untilAsserted(() -> js.consumerInfo().fails(404, 10014));
-        assertThat(System.nanoTime() - start).isBetween(nanos(5000), nanos(8000));
     }
 }

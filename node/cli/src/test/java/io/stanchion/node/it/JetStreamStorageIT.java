@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +17,6 @@ import io.nats.client.api.ObjectStoreConfiguration;
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.TestDatabase;
-import io.stanchion.testkit.Soak;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -25,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups, rebuilt nodes, encryption, digests and the memory budget, with a stream, a consumer, a bucket and an object. */
-@Soak
+@InSuite(Suite.JETSTREAM)
+@Execution(CONCURRENT)
 class JetStreamStorageIT {
     private static final List<String> ENCRYPT = List.of("encrypt: true", "encryption_key: \"open sesame\"");
     private static final List<String> COMPARE_OFTEN = List.of("compare_interval: \"1s\"");

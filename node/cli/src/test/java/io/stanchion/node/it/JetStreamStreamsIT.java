@@ -16,14 +16,14 @@ import java.util.stream.IntStream;
 class JetStreamStreamsIT {
     private static final String TYPE = "io.nats.jetstream.api.v1.";
 
-    @JetStreamCheck(1)
+    @JetStreamCheck
     void shouldAnnounceJetStreamAndHeaders(JetStreamClient js) throws IOException {
         try (RawNatsClient client = RawNatsClient.silent(js.port())) {
             JsonReply.parse(client.nextLine().substring("INFO ".length())).has("'jetstream':true,'headers':true");
         }
     }
 
-    @JetStreamCheck(2)
+    @JetStreamCheck
     void shouldCountStreamsConsumersAndStorageOfTheAccount(JetStreamClient js) throws IOException {
         js.api("INFO")
                 .has("'type':'" + TYPE
@@ -33,7 +33,7 @@ class JetStreamStreamsIT {
         js.api("INFO").has("'streams':1,'consumers':1,'storage':" + 5 * (30 + 3 + 1));
     }
 
-    @JetStreamCheck(3)
+    @JetStreamCheck
     void shouldReportNoRespondersForASubjectWithoutStream(JetStreamClient js) throws IOException {
         js.createStream();
         js.request("elsewhere", "x").hasStatus("503");
@@ -41,7 +41,7 @@ class JetStreamStreamsIT {
         js.request("s.a", "x").hasStatus("503");
     }
 
-    @JetStreamCheck(4)
+    @JetStreamCheck
     void shouldReportNoRespondersForAMissingConsumerAndWithoutDirectGet(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.pull(1).next().hasStatus("503");
@@ -49,20 +49,20 @@ class JetStreamStreamsIT {
         js.request("$JS.API.DIRECT.GET.MISSING", "{'seq':1}").hasStatus("503");
     }
 
-    @JetStreamCheck(5)
+    @JetStreamCheck
     void shouldListNoNamesWithoutStreams(JetStreamClient js) throws IOException {
         JsonReply names = js.api("STREAM.NAMES").has("'type':'" + TYPE + "stream_names_response','total':0");
         assertThat(names.texts("/streams", "")).isEmpty();
     }
 
-    @JetStreamCheck(6)
+    @JetStreamCheck
     void shouldRefuseTruncatedJson(JetStreamClient js) throws IOException {
         JsonReply reply =
                 js.request("$JS.API.STREAM.CREATE.S", "{'name':'S'").json().fails(400, 10025);
         assertThat(reply.text("/type")).isEqualTo(TYPE + "stream_create_response");
     }
 
-    @JetStreamCheck(7)
+    @JetStreamCheck
     void shouldCarryOutARequestWithoutReplySubjectSilently(JetStreamClient js) throws IOException {
         JetStreamInbox everything = js.subscribe(">");
         js.send("$JS.API.STREAM.CREATE.S", null, JsonReply.quoted("{'name':'S'}"));
@@ -72,7 +72,7 @@ class JetStreamStreamsIT {
                 .noneMatch(frame -> frame.body().contains("stream_create_response"));
     }
 
-    @JetStreamCheck(8)
+    @JetStreamCheck
     void shouldFillInTheDefaultsOfAStream(JetStreamClient js) throws IOException {
         js.createStream()
                 .has("'type':'" + TYPE + "stream_create_response','did_create':true")
@@ -84,7 +84,7 @@ class JetStreamStreamsIT {
                 .has("'state':{'first_ts':'" + JetStreamClient.ZERO_TIME + "'}");
     }
 
-    @JetStreamCheck(9)
+    @JetStreamCheck
     void shouldCreateAStreamAgainOnlyWithTheSameConfiguration(JetStreamClient js) throws IOException {
         js.createStream();
         js.tryCreateStream().succeeds();
@@ -92,7 +92,7 @@ class JetStreamStreamsIT {
         js.api("STREAM.CREATE.S", "'name':'B'").fails(400, 10056);
     }
 
-    @JetStreamCheck(10)
+    @JetStreamCheck
     void shouldRefuseOverlappingSubjectsAndBadNames(JetStreamClient js) throws IOException {
         js.createStream();
         js.api("STREAM.CREATE.B", "'name':'B','subjects':['s.x']").fails(400, 10065);
@@ -102,7 +102,7 @@ class JetStreamStreamsIT {
         js.api("STREAM.CREATE.a/b", "'name':'a/b'").fails(400, 10128);
     }
 
-    @JetStreamCheck(11)
+    @JetStreamCheck
     void shouldUseTheNameAsSubjectIfThereIsNone(JetStreamClient js) throws IOException {
         js.api("STREAM.CREATE.A", "'name':'A'").has("'config':{'subjects':['A']}");
         js.createStream();
@@ -111,7 +111,7 @@ class JetStreamStreamsIT {
         js.request("s.a", "x").hasStatus("503");
     }
 
-    @JetStreamCheck(12)
+    @JetStreamCheck
     void shouldKeepTheDuplicateWindowWithinMaxAge(JetStreamClient js) throws IOException {
         js.tryCreateStream("'max_age':5").fails(500, 10052, "max age needs to be >= 100ms");
         js.tryCreateStream("'max_age':" + nanos(1000), "'duplicate_window':" + nanos(2000))
@@ -119,7 +119,7 @@ class JetStreamStreamsIT {
         js.createStream("'max_age':" + nanos(1000)).has("'config':{'duplicate_window':" + nanos(1000) + "}");
     }
 
-    @JetStreamCheck(13)
+    @JetStreamCheck
     void shouldUpdateOnlyWhatMayChange(JetStreamClient js) throws IOException {
         js.updateStream().fails(404, 10059, "stream not found");
         js.createStream();
@@ -130,7 +130,7 @@ class JetStreamStreamsIT {
                 .has("'type':'" + TYPE + "stream_update_response','config':{'description':'new'}");
     }
 
-    @JetStreamCheck(14)
+    @JetStreamCheck
     void shouldReportSubjectsAndDeletedSequences(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.api("STREAM.INFO.S", "'subjects_filter':'>'")
@@ -139,7 +139,7 @@ class JetStreamStreamsIT {
         js.api("STREAM.INFO.S", "'deleted_details':true").has("'state':{'deleted':[2],'num_deleted':1}");
     }
 
-    @JetStreamCheck(15)
+    @JetStreamCheck
     void shouldFindStreamsBySubject(JetStreamClient js) throws IOException {
         js.createStream();
         js.api("STREAM.NAMES", "'subject':'s.a'").has("'streams':['S']");
@@ -147,7 +147,7 @@ class JetStreamStreamsIT {
         js.api("STREAM.NAMES", "'subject':'x'").has("'total':0");
     }
 
-    @JetStreamCheck(16)
+    @JetStreamCheck
     void shouldDeleteAMessageOnce(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.deleteMessage(2).has("'success':true");
@@ -156,7 +156,7 @@ class JetStreamStreamsIT {
         js.deleteMessage(0).fails(500, 10057);
     }
 
-    @JetStreamCheck(17)
+    @JetStreamCheck
     void shouldMoveTheFirstSequenceAndNeverReuseOne(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.deleteMessage(1).succeeds();
@@ -170,7 +170,7 @@ class JetStreamStreamsIT {
         js.publish("s.a", "x").has("'seq':6");
     }
 
-    @JetStreamCheck(18)
+    @JetStreamCheck
     void shouldPurgeByFilterSequenceAndCount(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.store("s.b", "s.a", "s.b", "s.a", "s.b");
@@ -180,7 +180,7 @@ class JetStreamStreamsIT {
         js.api("STREAM.PURGE.S", "'seq':1,'keep':1").fails(400, 10003);
     }
 
-    @JetStreamCheck(19)
+    @JetStreamCheck
     void shouldDeleteAStreamOnce(JetStreamClient js) throws IOException {
         js.createStream();
         js.api("STREAM.DELETE.S", "'a':1").fails(400, 10038);
@@ -188,7 +188,7 @@ class JetStreamStreamsIT {
         js.api("STREAM.DELETE.S").fails(404, 10059);
     }
 
-    @JetStreamCheck(20)
+    @JetStreamCheck
     void shouldRefuseAllChangesOfASealedStream(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.updateStream("'sealed':true")
@@ -200,7 +200,7 @@ class JetStreamStreamsIT {
         js.assertState("'messages':5");
     }
 
-    @JetStreamCheck(21)
+    @JetStreamCheck
     void shouldListStreamsInSortedPages(JetStreamClient js) throws IOException {
         List<String> names = IntStream.range(0, 300).mapToObj(i -> "N" + i).toList();
         List<JetStreamInbox> answers = new ArrayList<>();
@@ -216,7 +216,7 @@ class JetStreamStreamsIT {
         assertThat(second.texts("/streams", "/config/name")).isEqualTo(sorted.subList(256, 300));
     }
 
-    @JetStreamCheck(22)
+    @JetStreamCheck
     void shouldGetAMessageBySequence(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.publish("s.c", "x", "Key: value").succeeds();
@@ -233,7 +233,7 @@ class JetStreamStreamsIT {
         js.api("STREAM.MSG.GET.S", "'seq':1,'last_by_subj':'s.a'").fails(400, 10003);
     }
 
-    @JetStreamCheck(23)
+    @JetStreamCheck
     void shouldGetTheLastAndTheNextMessageOfASubject(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.api("STREAM.MSG.GET.S", "'last_by_subj':'s.*'").has("'message':{'seq':5}");
@@ -242,7 +242,7 @@ class JetStreamStreamsIT {
         js.api("STREAM.MSG.GET.S", "'next_by_subj':'s.b','seq':3").has("'message':{'seq':4}");
     }
 
-    @JetStreamCheck(24)
+    @JetStreamCheck
     void shouldAnswerADirectGetWithTheMessageOrAStatus(JetStreamClient js) throws IOException {
         js.createStreamOfFive("'allow_direct':true");
         String get = "$JS.API.DIRECT.GET.S";

@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -15,7 +19,6 @@ import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -31,7 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What an operator sees of a link to a real server: its pages, and what ends it. */
-@Soak
+@InSuite(Suite.LINKS)
+@Execution(CONCURRENT)
 class LinkOperationsIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +16,6 @@ import io.stanchion.embedded.StanchionBuilder;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -30,6 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** When a node opens and closes its ports for other servers, and what it tells them about its cluster. */
+@InSuite(Suite.LINKS)
+@Execution(CONCURRENT)
 class LinkWiringIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -53,7 +58,6 @@ class LinkWiringIT {
     }
 
     @Test
-    @Soak
     void shouldGiveAllNodesOneGeneratedClusterNameThatSurvivesARestart() throws Exception {
         IntFunction<String> routes =
                 i -> "cluster { nats_routes: true, listen: \"127.0.0.1:%d\" }\n".formatted(firstPort + i);
@@ -74,7 +78,6 @@ class LinkWiringIT {
     }
 
     @Test
-    @Soak
     void shouldAdvertiseTheLeafPortsOfTheLiveNodes() throws Exception {
         try (TestCluster cluster = TestCluster.startWith(i -> leafPort(firstPort + i), 3, List.of())) {
             await().untilAsserted(() -> assertThat(leafUrlsAt(firstPort)).hasSize(3));
@@ -87,7 +90,6 @@ class LinkWiringIT {
     }
 
     @Test
-    @Soak
     void shouldOpenThePortOfAStandbyWhenItBecomesActive() throws Exception {
         try (Stanchion active = member(firstPort).start();
                 Stanchion standby =
@@ -105,7 +107,6 @@ class LinkWiringIT {
 
     @ParameterizedTest
     @EnumSource(Version.class)
-    @Soak
     void shouldDialARemoteThatAReloadAddsAndDropOneThatItRemoves(Version version) throws Exception {
         String remote = "leafnodes { remotes: [{ url: \"nats://127.0.0.1:%d\" }] }\n".formatted(firstPort);
         try (ReferenceServer hub = ReferenceServer.start(version, "hub", leafPort(firstPort));

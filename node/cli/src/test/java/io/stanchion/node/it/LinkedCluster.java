@@ -65,6 +65,14 @@ final class LinkedCluster implements AutoCloseable {
                 streamingSettings);
     }
 
+    /** Three nodes with the long election timeouts of tests, so that load does not move the serving node. */
+    static LinkedCluster startStable(LinkKind kind, Version version) throws IOException, InterruptedException {
+        int port = LoopbackPorts.free(1);
+        List<Integer> ports = freePorts(3);
+        TestCluster cluster = TestCluster.unstarted(index -> kind.ofNode(ports.get(index), port), 3, List.of());
+        return start(kind, version, kind.ofServer(port, ports), cluster);
+    }
+
     /** With the link settings of the caller, for the real server and for the node with each index. */
     static LinkedCluster start(
             LinkKind kind,

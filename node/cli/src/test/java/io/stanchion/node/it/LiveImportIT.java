@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -21,7 +25,6 @@ import io.stanchion.node.cluster.AdminAddressFile;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -42,6 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code stanchion import --from} and {@code --verify} with the real nats-streaming-server. */
+@InSuite(Suite.OPERATIONS)
+@Execution(CONCURRENT)
 class LiveImportIT {
     /** Three for each old node: clients, monitoring, routes. */
     private final int firstPort = LoopbackPorts.free(9);
@@ -113,7 +118,6 @@ class LiveImportIT {
         assertThat(out.toString()).contains("message 2 has another payload", "message 3 is missing here");
     }
 
-    @Soak
     @Test
     void shouldResumeAfterTheOldServerHasDeletedMessagesThatWereNotCopied() throws Exception {
         startOld(0, "-mm", "5").awaitOutput("Streaming Server is ready");
@@ -132,7 +136,6 @@ class LiveImportIT {
         subscribe(here("alice"), "orders", options().deliverAllAvailable()).awaitTexts(numbers(16, 20));
     }
 
-    @Soak
     @Test
     void shouldKeepTheSequencesOfHundredsOfChannelsWhoseMessagesHaveExpired() throws Exception {
         startOld(0, "-mc", "0", "-ma", "1s").awaitOutput("Streaming Server is ready");
@@ -156,7 +159,6 @@ class LiveImportIT {
         assertThat(received.sequences()).containsExactly(3L);
     }
 
-    @Soak
     @Test
     void shouldNotEndIfTheLimitsHereAreTighter() throws Exception {
         startOld(0).awaitOutput("Streaming Server is ready");
@@ -173,7 +175,6 @@ class LiveImportIT {
         assertThat(out.toString()).contains("messages 1 to 90 are missing here", "the channel is missing here");
     }
 
-    @Soak
     @Test
     void shouldNotMixInTheMessagesOfAServerThatHasLostItsStore() throws Exception {
         ChildProcess old = startOld(0);
@@ -193,7 +194,6 @@ class LiveImportIT {
         assertThat(lastHere("orders")).isEqualTo(2);
     }
 
-    @Soak
     @Test
     void shouldFollowDurablesAcrossARestartAndVerifyAgainstTheDirectory() throws Exception {
         String[] store = {"-st", "file", "-dir", directory.toString(), "--user", "ann", "--pass", "hunter2"};
@@ -236,7 +236,6 @@ class LiveImportIT {
         assertThat(out.toString()).contains("group q:g continues with message 5 here, and with 4 at the old server");
     }
 
-    @Soak
     @Test
     void shouldContinueAtTheNextLeaderOfAnOldCluster() throws Exception {
         oldNodes = List.of(0, 1, 2);
@@ -266,7 +265,6 @@ class LiveImportIT {
         assertThat(exitOf(begin("--verify"))).as(out.toString()).isZero();
     }
 
-    @Soak
     @Test
     void shouldRefuseTheMonitoringPortOfAnotherServer() throws Exception {
         startOld(0).awaitOutput("Streaming Server is ready");
@@ -278,7 +276,6 @@ class LiveImportIT {
         assertThat(out.toString()).contains("belongs to another server than");
     }
 
-    @Soak
     @Test
     void shouldNotEndIfTheOldServerDeletesAChannelThatWasNotCopied() throws Exception {
         startOld(0, "-mi", "1s").awaitOutput("Streaming Server is ready");
@@ -300,7 +297,6 @@ class LiveImportIT {
         assertThat(exitOf(begin("--finish"))).as(out.toString()).isZero();
     }
 
-    @Soak
     @Test
     void shouldOnlyListWithCheckAndEndBesideAnIdleClientIfToldSo() throws Exception {
         startOld(0).awaitOutput("Streaming Server is ready");

@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +12,6 @@ import io.stanchion.node.cli.Main;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -21,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How {@code stanchion import --from} logs in at the real nats-streaming-server. */
+@InSuite(Suite.OPERATIONS)
+@Execution(CONCURRENT)
 class LiveImportLoginIT {
     /** For clients; the next one is for monitoring. */
     private final int port = LoopbackPorts.free(2);
@@ -37,7 +42,6 @@ class LiveImportLoginIT {
         }
     }
 
-    @Soak
     @Test
     void shouldLogInWithATokenAndNeverShowIt() throws Exception {
         startOld("--auth", "right-secret");
@@ -46,7 +50,6 @@ class LiveImportLoginIT {
         assertThat(checkInAProcess("right-secret", 0)).contains("Found 0 channels");
     }
 
-    @Soak
     @Test
     void shouldLogInWithAnNkeyAndNeverShowItsSeed() throws Exception {
         NKey known = NKey.createUser(new SecureRandom());

@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +20,6 @@ import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.testkit.Documents;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Follows {@code deploy/docs/moving-to-jetstream.md} with the public client libraries, while orders are published and processed. */
+@InSuite(Suite.JETSTREAM)
+@Execution(CONCURRENT)
 class MovingToJetStreamIT {
     private static final Path GUIDE = Documents.ROOT.resolve("deploy/docs/moving-to-jetstream.md");
     private static final int ORDERS_PER_STEP = 50;
@@ -64,7 +69,6 @@ class MovingToJetStreamIT {
     }
 
     @Test
-    @Soak
     void shouldMoveAPublisherAndThreeWorkersOneByOneWhileTheLeaderDies() throws Exception {
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try (TestCluster cluster = TestCluster.startWith(configuration(), 3);

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +13,7 @@ import io.stanchion.testkit.AuditLines;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@InSuite(Suite.OPERATIONS)
 class NodeRequestsIT {
 
     private static String ask(Connection nats, TestCluster cluster, String what, String nodeId)

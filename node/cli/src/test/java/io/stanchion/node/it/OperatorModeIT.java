@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A node that knows no users but an operator, and the public Java clients. */
+@Execution(CONCURRENT)
 class OperatorModeIT {
     private TestOperator operator;
     private TestCluster node;

@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -22,7 +26,6 @@ import io.stanchion.proto.stan.PingResponse;
 import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -42,64 +45,11 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Partitions on the real nats-server, beside each other and beside the real nats-streaming-server. */
-class PartitioningIT {
-    private static final String OVERLAPS = "stanchion_partition_overlap 1.0";
+@InSuite(Suite.MODES)
+@Execution(CONCURRENT)
+class PartitioningIT extends PartitionTestBase {
     private static final String OLD_READY = "Streaming Server is ready";
 
-    @TempDir
-    private Path directory;
-
-    private PartitionNetwork network;
-
-    @BeforeEach
-    void startNats() throws IOException {
-        network = new PartitionNetwork(directory);
-    }
-
-    @AfterEach
-    void stopEverything() {
-        if (network != null) {
-            network.close();
-        }
-    }
-
-    @Test
-    void shouldServeTheClientsOfOnePartitionWhileAnotherHasNoLeader() throws Exception {
-        TestCluster orders = network.start(3, network.settings("orders.>"));
-        StreamingConnection early = network.open("early"); // before the second partition exists
-        TestNode bills = network.start(1, network.settings("bills")).nodes().get(0);
-        Received ordered = new Received();
-        early.subscribe(
-                "orders.de", "workers", ordered, options().durableName("d").build());
-        Received billed = new Received();
-        early.subscribe("bills", "workers", billed, options().durableName("d").build());
-        publish(early, "orders.de", "before");
-        ordered.awaitTexts("before");
-        await().until(() -> pendingOf(orders.awaitLeader(), "orders.de") == 0);
-
-        TestNode follower = orders.awaitFollower();
-        TestNode leader = orders.stopLeader();
-        follower.stopAbruptly(); // so that there is certainly no leader during the next steps
-        publish(early, "bills", "1");
-        StreamingConnection late = network.open("late");
-        StreamingConnection leaving = network.open("leaving");
-        publish(late, "bills", "2");
-        assertThatThrownBy(() -> network.open("late")).hasMessage("stan: clientID already registered");
-        billed.awaitTexts("1", "2");
-        orders.restart(leader);
-
-        await().until(() -> clientsOf(orders.awaitLeader()).contains("leaving")); // found at its ping
-        publish(late, "orders.de", "after");
-        ordered.awaitTextsOnceOrMore("before", "after");
-        leaving.close();
-        publish(early, "bills", "3");
-        billed.awaitTexts("1", "2", "3");
-        await().until(() -> pendingOf(bills, "bills") == 0 && pendingOf(orders.awaitLeader(), "orders.de") == 0);
-        assertThat(bills.storedMessages()).isEqualTo(3);
-        assertThat(network.lost()).isEmpty();
-    }
-
-    @Soak
     @Test
     void shouldWorkBesideAPartitionOfTheOldServerAndRefuseOverlapsInBothDirections() throws Exception {
         network.keep(network.startOld(network.settings("old.>"))).awaitOutput(OLD_READY);
@@ -131,70 +81,6 @@ class PartitioningIT {
         assertThat(network.lost()).isEmpty();
     }
 
-    @Soak
-    @Test
-    void shouldNotPauseOnePartitionWhileTheOtherChangesItsLeaderDespiteForgedOverlaps() throws Exception {
-        TestCluster orders = network.start(3, network.settings("orders"), "hb_interval: \"1s\"");
-        TestNode bills = network.start(1, network.settings("bills"), "hb_interval: \"1s\"")
-                .nodes()
-                .get(0);
-        StreamingConnection both = network.open("both");
-        Received billed = subscribe(both, "bills", options());
-        forgeOverlaps(network.connect());
-        await().until(() -> bills.metrics().contains(OVERLAPS)
-                && orders.awaitLeader().metrics().contains(OVERLAPS));
-        AtomicBoolean isOver = new AtomicBoolean();
-        FutureTask<List<Long>> steady = new FutureTask<>(() -> connectPublishAndCloseUntil(isOver));
-        new Thread(steady).start();
-
-        for (int i = 0; i < 3; i++) {
-            TestNode stopped = orders.stopLeader();
-            await().until(() -> orders.awaitLeader().metrics().contains(OVERLAPS));
-            publish(both, "orders", "after " + i);
-            orders.restart(stopped);
-            hearTwoChecksOf(orders.awaitLeader());
-        }
-        isOver.set(true);
-
-        List<Long> millis = steady.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        billed.awaitTexts(
-                IntStream.range(0, millis.size()).mapToObj(Integer::toString).toArray(String[]::new));
-        assertThat(millis).as("an election takes 900 ms or more").allMatch(took -> took < 900);
-        assertThat(orders.awaitLeader().storedMessages()).isEqualTo(3);
-        assertThat(network.lost()).isEmpty();
-    }
-
-    /** Returns how long each round took, in milliseconds. */
-    private List<Long> connectPublishAndCloseUntil(AtomicBoolean isOver) throws Exception {
-        Connection through = network.connect();
-        List<Long> millis = new ArrayList<>();
-        while (!isOver.get()) {
-            long start = System.nanoTime();
-            try (StreamingConnection session = network.open("steady", through)) {
-                publish(session, "bills", Integer.toString(millis.size()));
-            }
-            millis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
-        }
-        return millis;
-    }
-
-    /** Answers every check with a conflict on channel x at server evil. */
-    private static void forgeOverlaps(Connection attacker) {
-        byte[] conflict = "\b\4\22\4evil\32\1x".getBytes(StandardCharsets.US_ASCII);
-        attacker.createDispatcher(request -> attacker.publish(request.getReplyTo(), conflict))
-                .subscribe("_STAN.part." + CLUSTER_ID);
-    }
-
-    /** By then the followers have taken over its list. */
-    private void hearTwoChecksOf(TestNode leader) throws Exception {
-        io.nats.client.Subscription checks = network.connect().subscribe("_STAN.part." + CLUSTER_ID);
-        for (int heard = 0; heard < 2; ) {
-            String check = new String(checks.nextMessage(TIMEOUT).getData(), StandardCharsets.ISO_8859_1);
-            heard += check.contains(leader.id() + "@") ? 1 : 0;
-        }
-    }
-
-    @Soak
     @Test
     void shouldAddAndRemoveChannelsAtAReloadButNotThoseOfAnotherPartition() throws Exception {
         TestNode first = network.start(1, network.settings("a", "b")).nodes().get(0);
@@ -221,7 +107,6 @@ class PartitioningIT {
         assertThat(network.lost()).containsExactly("subscriber");
     }
 
-    @Soak
     @Test
     void shouldSubscribeInTheNewSessionOfAClientThatRestartedWhileThePartitionWasDown() throws Exception {
         TestCluster first = network.start(1, network.settings("a"));
@@ -239,7 +124,6 @@ class PartitioningIT {
         resumed.awaitTexts("1");
     }
 
-    @Soak
     @Test
     void shouldEndOnlyTheClientThatNeedsASessionWhichOnlyTheOldServerKnows() throws Exception {
         network.keep(network.startOld(network.settings("old"))).awaitOutput(OLD_READY);
@@ -271,7 +155,6 @@ class PartitioningIT {
         assertThat(network.lost()).isEmpty();
     }
 
-    @Soak
     @Test
     void shouldNotStartBesideAServerThatIsNotPartitioned() throws Exception {
         network.keep(network.startOld(network.settings().subList(0, 1))).awaitOutput(OLD_READY);
@@ -281,7 +164,6 @@ class PartitioningIT {
                         "channel \"a.>\" is served by a server with the same cluster ID that is not partitioned");
     }
 
-    @Soak
     @Test
     void shouldTakeOverOnePartitionOfTheOldServerWhileTheOtherKeepsServing() throws Exception {
         String monitor = Integer.toString(LoopbackPorts.free(1));
@@ -317,7 +199,6 @@ class PartitioningIT {
         assertThat(network.lost()).isEmpty();
     }
 
-    @Soak
     @Test
     void shouldRefuseOtherChannelsWithoutAnExternalNatsServer() throws Exception {
         TestCluster alone = network.start(3, List.of("partitioning: true", list("a.*")));
@@ -328,7 +209,6 @@ class PartitioningIT {
         assertThatThrownBy(() -> subscribe(session, "b", options())).hasMessageContaining("not in this partition");
     }
 
-    @Soak
     @Test
     void shouldNotJoinAnotherPartitionThatHasTheSameSecret() throws Exception {
         String founder = "cluster { bootstrap: true, bootstrap_expect: 1, secret: \"known to both partitions\","
@@ -344,15 +224,5 @@ class PartitioningIT {
 
         assertThat(first.storedMessages()).isEqualTo(1);
         assertThat(second.storedMessages()).isEqualTo(2);
-    }
-
-    private static List<String> clientsOf(TestNode node) {
-        return node.page("/streaming/clientsz").findValuesAsText("id");
-    }
-
-    private static int pendingOf(TestNode node, String channel) {
-        return node.page("/streaming/channelsz?subs=1&channel=" + channel)
-                .at("/subscriptions/0/pending_count")
-                .asInt(-1);
     }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import io.stanchion.proto.stan.Ack;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.StartPosition;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,10 +18,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code OneNodeTest} asserts the exact times, with a manual clock.
  */
 class RedeliveryConformanceIT extends ConformanceTestBase {
-    private static final int WAIT_MILLIS = 300;
+    static final int WAIT_MILLIS = 300;
 
     /** Messages are published first, so that they are delivered together and expire together. */
-    private static RawSubscription subscribe(RawSession session, String channel, int window) throws IOException {
+    static RawSubscription subscribe(RawSession session, String channel, int window) throws IOException {
         return session.subscribe(
                 channel,
                 options -> options.setStartPosition(StartPosition.First)
@@ -129,18 +128,5 @@ class RedeliveryConformanceIT extends ConformanceTestBase {
         session.publish(channel, "3");
         subscription.awaitNew("3");
         subscription.awaitRedelivered("3");
-    }
-
-    @Soak
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEADER_LOST")
-    void shouldRedeliverSoonAfterTheAckWait(Topology topology) throws Exception {
-        String channel = unused();
-        RawSession session = session(topology);
-        session.publish(channel, "1");
-        RawSubscription subscription = subscribe(session, channel, 1024);
-        subscription.awaitNew("1");
-
-        assertTimeout(Duration.ofMillis(3L * 4 * WAIT_MILLIS), () -> subscription.awaitRedelivered("1", "1", "1", "1"));
     }
 }

@@ -22,7 +22,6 @@ import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.StartPosition;
 import io.stanchion.proto.stan.SubscriptionRequest;
 import io.stanchion.proto.stan.SubscriptionResponse;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -340,7 +339,6 @@ class RestrictedClientsIT {
         }
     }
 
-    @Soak
     @Test
     void shouldKeepTheSessionOfARestrictedUserWhoseNodeWasTheLeaderAndDies() throws Exception {
         try (TestCluster failing = TestCluster.startWith(USERS, 3);
@@ -358,7 +356,6 @@ class RestrictedClientsIT {
     }
 
     /** The heartbeat must be answered within half a second. */
-    @Soak
     @Test
     void shouldTakeTheHeartbeatAnswerOfARestrictedUserAtAnotherNode() throws Exception {
         try (StanClients shops = new StanClients(cluster, "shop")) {

@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.LinkKind.listen;
 import static io.stanchion.testkit.LinkKind.urls;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
@@ -16,7 +20,6 @@ import io.nats.client.Subscription;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
 import io.stanchion.testkit.TestOperator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whole nodes as members of a cluster of real servers. */
-@Soak
+@InSuite(Suite.LINKS)
+@Execution(CONCURRENT)
 class RoutesIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ACCOUNTS = """

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +16,6 @@ import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.peer.UnauthenticatedPeer;
 import io.stanchion.proto.peer.PeerGrpc;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes with a secret, or with certificates: clients notice nothing, and unauthenticated peers get nothing at either node-to-node
  * port.
  */
+@Execution(CONCURRENT)
 class SecuredClusterIT {
     private static final List<String> PEER_METHODS = PeerGrpc.getServiceDescriptor().getMethods().stream()
             .map(MethodDescriptor::getFullMethodName)
@@ -46,7 +48,6 @@ class SecuredClusterIT {
     }
 
     /** In the soak, because the Raft port closes a handshake or an idle connection within seconds. */
-    @Soak
     @Test
     void shouldAnswerAMemberAtTheRaftPortWhileUnauthenticatedPeersHoldAllHandshakes() throws Exception {
         String secret = "known to the nodes only";

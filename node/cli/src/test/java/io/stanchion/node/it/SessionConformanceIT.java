@@ -11,7 +11,6 @@ import io.stanchion.proto.stan.ConnectResponse;
 import io.stanchion.proto.stan.Ping;
 import io.stanchion.proto.stan.PingResponse;
 import io.stanchion.proto.stan.StartPosition;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Section 3: connect, ping, close, and who a client is. */
 class SessionConformanceIT extends ConformanceTestBase {
-    private static final String DUPLICATE = "stan: clientID already registered";
+    static final String DUPLICATE = "stan: clientID already registered";
     private static final String REPLACED = "client has been replaced or is no longer registered";
 
     @ParameterizedTest
@@ -90,29 +89,6 @@ class SessionConformanceIT extends ConformanceTestBase {
             assertThat(error).isIn("", DUPLICATE);
         }
         assertThat(winners).isOne();
-    }
-
-    /** The losers must not have to wait for the verdict on the winner, which takes half a second. */
-    @Soak
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEADER_LOST")
-    @DisplayName("row 3: the others fail fast")
-    void shouldRefuseASecondConnectAtOnceWhileTheFirstIsBeingChecked(Topology topology) throws Exception {
-        RawStanClient stan = connection(topology);
-        String name = unused();
-        String heartbeats = stan.newInbox();
-        BlockingQueue<RawMessage> asked = stan.nats().subscribe(heartbeats);
-        stan.connect(RawStanClient.connectRequest(name, heartbeats).build());
-
-        BlockingQueue<RawMessage> first = send(stan, name, "first");
-        RawNatsClient.take(asked, "the duplicate check");
-        assertThat(connect(stan, name, "second").getError()).isEqualTo(DUPLICATE);
-        session(connection(topology), unused()); // another ID does not wait either
-        assertThat(first).as("the first is still waiting").isEmpty();
-        assertThat(ConnectResponse.parseFrom(
-                                RawNatsClient.take(first, "a verdict").payload())
-                        .getError())
-                .isEmpty();
     }
 
     @ParameterizedTest
@@ -243,12 +219,12 @@ class SessionConformanceIT extends ConformanceTestBase {
                 .awaitNew("published while the durable was offline");
     }
 
-    private static ConnectResponse connect(RawStanClient stan, String name, String connId) throws IOException {
+    static ConnectResponse connect(RawStanClient stan, String name, String connId) throws IOException {
         return ConnectResponse.parseFrom(
                 RawNatsClient.take(send(stan, name, connId), "an answer").payload());
     }
 
-    private static BlockingQueue<RawMessage> send(RawStanClient stan, String name, String connId) throws IOException {
+    static BlockingQueue<RawMessage> send(RawStanClient stan, String name, String connId) throws IOException {
         String heartbeats = stan.newInbox();
         stan.nats().answer(heartbeats);
         String inbox = stan.newInbox();

@@ -3,14 +3,13 @@ package io.stanchion.node.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.testkit.Soak;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sessions that miss too many heartbeats. {@code OneNodeTest} asserts the exact count, with a manual clock. */
 class SessionExpiryConformanceIT extends ConformanceTestBase {
-    private static final int FAIL_COUNT = 3;
+    static final int FAIL_COUNT = 3;
 
     SessionExpiryConformanceIT() {
         super(SilentClient.SETTINGS, "hb_fail_count: " + FAIL_COUNT);
@@ -32,17 +31,7 @@ class SessionExpiryConformanceIT extends ConformanceTestBase {
         answering.publish("any", "lives");
     }
 
-    /** Holds only if the log answers within a heartbeat interval. */
-    @Soak
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEADER_LOST")
-    void shouldCloseASessionWithTheMissThatIsOneTooMany(Topology topology) throws Exception {
-        SilentClient silent = SilentClient.connect(connection(topology), unused());
-        awaitClosed(silent.session());
-        assertThat(silent.heartbeats()).hasSize(FAIL_COUNT + 1);
-    }
-
-    private static void awaitClosed(RawSession session) {
+    static void awaitClosed(RawSession session) {
         String refusal = await().until(
                         () -> session.stan()
                                 .publish(session.clientId(), "any", "x")

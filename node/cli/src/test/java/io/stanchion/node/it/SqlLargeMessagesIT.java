@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -20,7 +24,6 @@ import io.stanchion.node.sql.transfer.SqlReader;
 import io.stanchion.raftsm.store.Directories;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes the largest messages through every program that reads or writes a database, each in a process with the documented heap. */
-@Soak
+@InSuite(Suite.MODES)
+@Execution(CONCURRENT)
 class SqlLargeMessagesIT {
     private static final String READY = "Streaming Server is ready";
     private static final String KEY = "a key";

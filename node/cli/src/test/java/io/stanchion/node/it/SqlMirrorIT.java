@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,7 +12,6 @@ import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.node.sql.DatabaseServer;
 import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.TestDatabase;
-import io.stanchion.testkit.Soak;
 import java.net.http.HttpResponse;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code sql_mirror} on real databases. */
+@Execution(CONCURRENT)
 class SqlMirrorIT {
     private static final String UP = "stanchion_sql_up 1.0";
     private static final String DOWN = "stanchion_sql_up 0.0";
@@ -89,7 +91,6 @@ class SqlMirrorIT {
         }
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource
     void shouldBeExactAfterLeaderChangesAndAnOutage(Dialect dialect) throws Exception {

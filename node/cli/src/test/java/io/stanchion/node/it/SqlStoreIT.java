@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.SqlMirrorIT.publish;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,7 +13,6 @@ import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.node.sql.DatabaseServer;
 import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.TestDatabase;
-import io.stanchion.testkit.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code store: SQL} with a node in this JVM. {@link SqlStoreProcessIT} kills and freezes real processes. */
+@Execution(CONCURRENT)
 class SqlStoreIT {
     private static TestCluster start(SqlTables tables) throws Exception {
         return TestCluster.start(1, List.of("store: SQL", tables.setting("sql"), "store_limits { max_msgs: 2 }"));
@@ -89,7 +91,6 @@ class SqlStoreIT {
         }
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource
     void shouldRefusePublishesWithoutTheDatabaseAndRecover(Dialect dialect) throws Exception {
@@ -119,7 +120,6 @@ class SqlStoreIT {
         }
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource
     void shouldUseItsCacheUntilTheDatabaseDiffers(Dialect dialect) throws Exception {

@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,7 +38,6 @@ import io.stanchion.raftsm.store.codec.MessageReader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -55,6 +58,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
 /** Moves data between Stanchion and the real nats-streaming-server, through real databases. */
+@InSuite(Suite.MODES)
+@Execution(CONCURRENT)
 class SqlTransferIT {
     private static final String KEY = "the key of the old server";
 
@@ -142,7 +147,6 @@ class SqlTransferIT {
         moveInAndBack(Dialect.POSTGRES, 1, false, "");
     }
 
-    @Soak
     @ParameterizedTest
     @CsvSource({"POSTGRES, 3, true, CHACHA", "MYSQL, 1, true, ''", "MYSQL, 3, false, AES"})
     void shouldDoSoWithEachDatabaseAndEachOptionOfTheOldServer(
@@ -196,7 +200,6 @@ class SqlTransferIT {
         }
     }
 
-    @Soak
     @Test
     void shouldExportOneAccountWithoutItsNameAndWithoutTheOthers() throws Exception {
         String accounts = TestCluster.LONG_LOGIN_TIMEOUT + """
@@ -225,7 +228,6 @@ class SqlTransferIT {
         }
     }
 
-    @Soak
     @Test
     void shouldNotImportAChannelWithMissingOrCorruptRowsUnlessTheOperatorAgrees() throws Exception {
         TestDatabase source = TestDatabase.create(Dialect.POSTGRES);
@@ -243,7 +245,6 @@ class SqlTransferIT {
         }
     }
 
-    @Soak
     @Test
     void shouldExportABackupOfAnEncryptedNodeCompletelyOrNotAtAll() throws Exception {
         TestDatabase target = TestDatabase.create(Dialect.MYSQL).createOldSchema();
@@ -266,7 +267,6 @@ class SqlTransferIT {
         }
     }
 
-    @Soak
     @Test
     void shouldImportAnOldClusterFromTheDatabasesAndRaftLogsOfAMajority() throws Exception {
         TestDatabase a = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
@@ -328,7 +328,6 @@ class SqlTransferIT {
         node.awaitReady();
     }
 
-    @Soak
     @Test
     void shouldLetASessionAndItsSubscriptionContinueAfterALoad() throws Exception {
         TestDatabase database = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
@@ -378,7 +377,6 @@ class SqlTransferIT {
         }
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource
     void shouldStartFromADirectoryThatWasLoadedFromTheOldServersDatabase(Dialect dialect) throws Exception {

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -16,7 +18,6 @@ import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +39,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The Java streaming client at a real NATS server, which is linked to three nodes in each of the four ways. The tests share the cluster. */
-@Soak
 @ParameterizedClass
 @MethodSource("io.stanchion.node.it.LinkedCluster#all")
+@InSuite(Suite.LINKS)
 class StreamingBehindLinksIT {
     private static final String MARKER = "marker";
 
@@ -54,11 +55,7 @@ class StreamingBehindLinksIT {
 
     @BeforeParameterizedClassInvocation
     static void start(LinkKind kind, Version version) throws Exception {
-        int port = LoopbackPorts.free(1);
-        List<Integer> ports = LinkedCluster.freePorts(3);
-        // With the long election timeouts of tests, load does not move the serving node.
-        TestCluster cluster = TestCluster.unstarted(index -> kind.ofNode(ports.get(index), port), 3, List.of());
-        linked = LinkedCluster.start(kind, version, kind.ofServer(port, ports), cluster);
+        linked = LinkedCluster.startStable(kind, version);
     }
 
     @AfterParameterizedClassInvocation(injectArguments = false)

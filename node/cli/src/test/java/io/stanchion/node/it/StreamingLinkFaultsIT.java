@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +14,6 @@ import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.ProxiedLinks;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
 import io.stanchion.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,9 +31,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Streaming clients at a real NATS server, while the node that serves them or their link fails. The tests share the cluster. */
-@Soak
 @ParameterizedClass
 @MethodSource("io.stanchion.node.it.LinkedCluster#all")
+@InSuite(Suite.LINKS)
 class StreamingLinkFaultsIT {
 
     private static final Duration RECOVERY = Duration.ofSeconds(3);

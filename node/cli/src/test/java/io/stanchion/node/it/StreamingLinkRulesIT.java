@@ -1,5 +1,9 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.LinkKind.listen;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -17,7 +21,6 @@ import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ProxiedLinks;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +34,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rights of a link to a real NATS server, rivals behind it, a cluster of hubs, imported services and large messages. */
-@Soak
+@InSuite(Suite.LINKS)
+@Execution(CONCURRENT)
 class StreamingLinkRulesIT {
     private static final String EACH_LINK = "io.stanchion.node.it.LinkedCluster#all";
 

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -21,7 +23,6 @@ import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.SeededTest;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A file for nats-streaming-server permits the same streaming requests there and here. */
+@InSuite(Suite.REFERENCE)
 class StreamingPermissionsComparisonIT {
     private static final List<String> PUBLISH = List.of(
             ">",
@@ -55,18 +57,9 @@ class StreamingPermissionsComparisonIT {
     @TempDir
     private Path directory;
 
-    @Test
-    void shouldPermitTheSameRequests() throws Exception {
-        compare(1, 25);
-    }
-
-    @Soak
     @SeededTest
-    void shouldPermitTheSameRequestsOfManyUsers(long seed) throws Exception {
-        compare(seed, 400);
-    }
-
-    private void compare(long seed, int users) throws Exception {
+    void shouldPermitTheSameRequests(long seed) throws Exception {
+        int users = 400;
         String config = new GeneratedUsers(seed, PUBLISH, SUBSCRIBE, 8).block(users);
         Path file = Files.writeString(directory.resolve("nats.conf"), config);
         int port = LoopbackPorts.free(1);

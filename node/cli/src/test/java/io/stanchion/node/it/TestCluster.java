@@ -175,7 +175,7 @@ final class TestCluster implements AutoCloseable {
 
     void startTogether(List<TestNode> some) {
         CompletableFuture<?>[] starts = some.stream()
-                .map(node -> CompletableFuture.runAsync(() -> start(node)))
+                .map(node -> CompletableFuture.runAsync(() -> start(node), task -> new Thread(task).start()))
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(starts).join();
     }

@@ -1,5 +1,7 @@
 package io.stanchion.node.it;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Stanchion together with the real nats-server and nats-streaming-server. */
+@Execution(CONCURRENT)
 class UpstreamServersIT {
     private final int port = LoopbackPorts.free(1);
     private final String url = "nats://127.0.0.1:" + port;

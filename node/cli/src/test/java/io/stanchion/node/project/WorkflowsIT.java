@@ -1,5 +1,7 @@
 package io.stanchion.node.project;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.testkit.ChildProcess;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@InSuite(Suite.PACKAGING)
 class WorkflowsIT {
     @Test
     void shouldPassActionlint() throws Exception {

@@ -1,12 +1,15 @@
 package io.stanchion.node.reference;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.reference.Comparison.INVALID;
 import static io.stanchion.node.reference.Probe.ACCEPTED;
 import static io.stanchion.node.reference.Probe.REFUSED;
 import static io.stanchion.node.reference.Probe.login;
 
 import io.stanchion.testkit.SeededTest;
-import io.stanchion.testkit.Soak;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -15,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same users and permissions at nats-server and here. */
+@InSuite(Suite.REFERENCE)
+@Execution(CONCURRENT)
 class AuthorizationComparisonIT {
     private static final Probe ANONYMOUS = login("");
     private static final Probe ANN = login("'user':'ann','pass':'pw'");
@@ -40,7 +45,6 @@ class AuthorizationComparisonIT {
         Comparison.of(directory, config, ANN, ANONYMOUS, GUEST).assertBoth(ACCEPTED, ACCEPTED, ACCEPTED);
     }
 
-    @Soak
     @Test
     void shouldRequireALoginBesideTheSystemAccountOnlyWithAnAuthorizationBlock() throws Exception {
         Comparison.of(directory, SYSTEM_ACCOUNT, ANONYMOUS, ANN).assertBoth(ACCEPTED, ACCEPTED);
@@ -48,7 +52,6 @@ class AuthorizationComparisonIT {
                 .assertBoth(REFUSED, ACCEPTED);
     }
 
-    @Soak
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -80,7 +83,6 @@ class AuthorizationComparisonIT {
                 .assertSame();
     }
 
-    @Soak
     @SeededTest
     void shouldApplyGeneratedPermissionsAlike(long seed) throws Exception {
         Random random = new Random(seed);
@@ -124,7 +126,6 @@ class AuthorizationComparisonIT {
         return choices[random.nextInt(choices.length)];
     }
 
-    @Soak
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -138,7 +139,6 @@ class AuthorizationComparisonIT {
         Comparison.of(directory, config, GUEST).assertDifference(ACCEPTED, INVALID);
     }
 
-    @Soak
     @Test
     void shouldRefusePermissionsThatNatsServerIgnores() throws Exception {
         Comparison.of(directory, "authorization { user: ann, password: pw, permissions: {publish: a} }", ANN)

@@ -1,9 +1,12 @@
 package io.stanchion.node.reference;
 
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.testkit.SeededTest;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Generated permissions have the same effect on plain NATS at nats-server and here. */
+@InSuite(Suite.REFERENCE)
+@Execution(CONCURRENT)
 class PermissionsComparisonIT {
     private static final List<String> PUBLISH = List.of(
             ">", "*", "a", "a.>", "*.b", "a.*.c", "_INBOX.>", "_INBOX.x.*", "_INBOX.x", "_STAN.>", "_STAN.acks.>");
@@ -52,32 +57,9 @@ class PermissionsComparisonIT {
     @TempDir
     private Path directory;
 
-    @Test
-    void shouldApplyGeneratedPermissionsAlike() throws Exception {
-        compare(1, 20);
-    }
-
-    @Soak
     @SeededTest
-    void shouldApplyManyGeneratedPermissionsAlike(long seed) throws Exception {
-        compare(seed, 400);
-    }
-
-    /** At nats-server, this subscription receives a.b.c, which the user may not subscribe to. */
-    @Soak
-    @Test
-    void shouldRefuseASubscriptionThatIsBroaderThanItsPermission() throws Exception {
-        String config = "authorization { users: [{user: ann, password: pw, permissions: {subscribe: \"a.*\"}}] }";
-        Probe broad = port -> {
-            try (RawConnection ann = new RawConnection(port, "ann")) {
-                return ann.subscribe("a.>") ? Probe.ACCEPTED : Probe.REFUSED;
-            }
-        };
-
-        Comparison.of(directory, config, broad).assertDifference(Probe.ACCEPTED, Probe.REFUSED);
-    }
-
-    private void compare(long seed, int users) throws Exception {
+    void shouldApplyGeneratedPermissionsAlike(long seed) throws Exception {
+        int users = 400;
         String config = new GeneratedUsers(seed, PUBLISH, SUBSCRIBE, 3).block(users);
         Probe[] probes = IntStream.range(0, users)
                 .<Probe>mapToObj(number -> port -> converse(port, GeneratedUsers.name(number)))
@@ -91,6 +73,19 @@ class PermissionsComparisonIT {
                     .as(config.lines().toList().get(i + 2))
                     .isEqualTo(comparison.reference().get(i));
         }
+    }
+
+    /** At nats-server, this subscription receives a.b.c, which the user may not subscribe to. */
+    @Test
+    void shouldRefuseASubscriptionThatIsBroaderThanItsPermission() throws Exception {
+        String config = "authorization { users: [{user: ann, password: pw, permissions: {subscribe: \"a.*\"}}] }";
+        Probe broad = port -> {
+            try (RawConnection ann = new RawConnection(port, "ann")) {
+                return ann.subscribe("a.>") ? Probe.ACCEPTED : Probe.REFUSED;
+            }
+        };
+
+        Comparison.of(directory, config, broad).assertDifference(Probe.ACCEPTED, Probe.REFUSED);
     }
 
     private static String converse(int port, String name) throws IOException {

@@ -1,5 +1,7 @@
 package io.stanchion.node.reference;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.reference.Comparison.INVALID;
 import static io.stanchion.node.reference.Probe.ACCEPTED;
 import static io.stanchion.node.reference.Probe.REFUSED;
@@ -8,7 +10,6 @@ import static io.stanchion.node.reference.Probe.host;
 import static io.stanchion.node.reference.TestCertificate.authority;
 
 import io.stanchion.testkit.SeededTest;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same certificates and blocks {@code tls} at nats-server and here. */
+@InSuite(Suite.REFERENCE)
 class TlsComparisonIT {
     private static final ExtendedKeyUsage SERVERS_ONLY = new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth);
 
@@ -76,7 +78,6 @@ class TlsComparisonIT {
                 .assertBoth(ACCEPTED, ACCEPTED);
     }
 
-    @Soak
     @ParameterizedTest
     @ValueSource(strings = {"EC", "RSA", "Ed25519"})
     void shouldAcceptOnlyTheKeyOfTheFirstCertificate(String algorithm) throws Exception {
@@ -100,7 +101,6 @@ class TlsComparisonIT {
         }
     }
 
-    @Soak
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -127,7 +127,6 @@ class TlsComparisonIT {
         Comparison.of(directory, config, certificate(), client("CN=app", root)).assertSame();
     }
 
-    @Soak
     @ParameterizedTest
     @ValueSource(strings = {"verify: optional", "connection_rate_limit: 100", "ocsp_peer: true, verify: true"})
     void shouldRefuseTheKeysThatTheReferencePageLists(String entry) throws Exception {
@@ -136,7 +135,6 @@ class TlsComparisonIT {
         Comparison.of(directory, config, client("CN=app", root)).assertDifference(ACCEPTED, INVALID);
     }
 
-    @Soak
     @Test
     void shouldTrustTheSameAuthorities() throws Exception {
         GeneralSubtree[] shop = {new GeneralSubtree(new GeneralName(GeneralName.dNSName, "shop.test"))};
@@ -170,7 +168,6 @@ class TlsComparisonIT {
                 .assertBoth(ACCEPTED, ACCEPTED, ACCEPTED, REFUSED, REFUSED, REFUSED, REFUSED, REFUSED);
     }
 
-    @Soak
     @Test
     void shouldAcceptTheSameChainsOfClients() throws Exception {
         TestCertificate upper = authority("CN=upper").signedBy(root);
@@ -198,7 +195,6 @@ class TlsComparisonIT {
                 .assertBoth(ACCEPTED, ACCEPTED, REFUSED, REFUSED, REFUSED, REFUSED, REFUSED, REFUSED, REFUSED);
     }
 
-    @Soak
     @Test
     void shouldJudgeCertificatesDifferentlyWhereTheReferencePageSaysSo() throws Exception {
         TestCertificate notForSignatures = TestCertificate.of("CN=app")
@@ -219,7 +215,6 @@ class TlsComparisonIT {
         Comparison.of(directory, singleUser, client("CN=app", root)).assertDifference(REFUSED, ACCEPTED);
     }
 
-    @Soak
     @Test
     void shouldPreferTheSameAlternativeNames() throws Exception {
         GeneralName email = new GeneralName(GeneralName.rfc822Name, "a@x.test");
@@ -242,7 +237,6 @@ class TlsComparisonIT {
     }
 
     /** With several users in another order than the certificate, nats-server picks one at random. So there is at most one such user. */
-    @Soak
     @SeededTest
     void shouldMapGeneratedSubjectsToTheSameUsers(long seed) throws Exception {
         Random random = new Random(seed);

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.command;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** An operator's command at nodes that play what a cluster may do meanwhile. */
+@InSuite(Suite.OPERATIONS)
 class ClusterCommandIT {
     private static final Member GONE = Member.newBuilder()
             .setNodeId("c")

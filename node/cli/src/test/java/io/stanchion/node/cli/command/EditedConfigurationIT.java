@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.command;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.node.cli.connection.AdminConnection;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands find a node in another process by what the node has read, and not by what its file says now. */
+@InSuite(Suite.OPERATIONS)
 class EditedConfigurationIT {
     @TempDir
     private Path directory;

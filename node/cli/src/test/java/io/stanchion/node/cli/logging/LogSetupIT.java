@@ -1,5 +1,9 @@
 package io.stanchion.node.cli.logging;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
+import org.junit.jupiter.api.parallel.Execution;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,6 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Processes of their own, because a process has one log. */
+@Execution(CONCURRENT)
+@InSuite(Suite.PACKAGING)
 class LogSetupIT {
     private static final String TIME = "\\d{4}/\\d{2}/\\d{2} \\d{2}:\\d{2}:\\d{2}\\.\\d{6} ";
 

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.training;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -8,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@InSuite(Suite.PACKAGING)
 class TrainingRunIT {
     private static final String MESSAGES = "60";
 

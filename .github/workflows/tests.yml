@@ -1,4 +1,4 @@
-name: Gate
+name: Tests
 on:
   push:
     branches: ["**"]
@@ -6,25 +6,45 @@ on:
 permissions:
   contents: read
 jobs:
-  gate:
+  suite:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: [gate, failover, jetstream, links, modes, operations, packaging, reference, resources, upgrade]
+        java: [17, 25]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the suite "upgrade" builds an older commit
+      - uses: ./.github/actions/verify
+        with:
+          java: ${{ matrix.java }}
+          arguments: -Dsuite=${{ matrix.suite }}
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: ${{ matrix.suite }}-report-jdk${{ matrix.java }}
+          path: |
+            chaos-tests/target/chaos-report
+            **/target/*-reports
+
+  lint:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
         java: [17, 25]
     steps:
       - uses: actions/checkout@v5
-      - uses: ./.github/actions/verify
+      - uses: actions/setup-java@v5
         with:
-          java: ${{ matrix.java }}
-      - uses: actions/upload-artifact@v6
-        if: failure()
-        with:
-          name: gate-report-jdk${{ matrix.java }}
-          path: |
-            chaos-tests/target/chaos-report
-            **/target/*-reports
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: mvn -B -ntp -Plint test-compile
 
   windows-archive:
     runs-on: ubuntu-24.04

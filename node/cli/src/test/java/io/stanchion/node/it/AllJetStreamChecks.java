@@ -1,0 +1,33 @@
+package io.stanchion.node.it;
+
+import org.junit.jupiter.api.Nested;
+
+/** Every {@link JetStreamCheck}, on the server that a subclass names with {@link JetStreamCheck.On}. */
+abstract class AllJetStreamChecks {
+    @Nested
+    class Acks extends JetStreamAcksIT {}
+
+    @Nested
+    class Buckets extends JetStreamBucketsIT {}
+
+    @Nested
+    class Consumers extends JetStreamConsumersIT {}
+
+    @Nested
+    class Copies extends JetStreamCopiesIT {}
+
+    @Nested
+    class Publish extends JetStreamPublishIT {}
+
+    @Nested
+    class Pull extends JetStreamPullIT {}
+
+    @Nested
+    class Push extends JetStreamPushIT {}
+
+    @Nested
+    class Streams extends JetStreamStreamsIT {}
+
+    @Nested
+    class Timers extends JetStreamTimersIT {}
+}

@@ -1,0 +1,9 @@
+package io.stanchion.node.it;
+
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
+
+/** The real nats-server shows that the checks themselves are right. */
+@JetStreamCheck.On(JetStreamServer.Kind.REFERENCE)
+@InSuite(Suite.REFERENCE)
+class JetStreamOnNatsServerIT extends AllJetStreamChecks {}

@@ -1,0 +1,9 @@
+package io.stanchion.node.it;
+
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
+
+/** A single node answers calls itself, without the mesh. */
+@JetStreamCheck.On(JetStreamServer.Kind.SINGLE)
+@InSuite(Suite.JETSTREAM)
+class JetStreamOnOneNodeIT extends AllJetStreamChecks {}

@@ -1,0 +1,28 @@
+package io.stanchion.node.it;
+
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
+import static io.stanchion.node.it.SessionExpiryConformanceIT.awaitClosed;
+import static io.stanchion.node.it.SessionExpiryConformanceIT.FAIL_COUNT;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The exact number of heartbeats before a session ends, with real timers. */
+@InSuite(Suite.RESOURCES)
+class PromptSessionExpiryIT extends ConformanceTestBase {
+    PromptSessionExpiryIT() {
+        super(SilentClient.SETTINGS, "hb_fail_count: " + FAIL_COUNT);
+    }
+
+    /** Holds only if the log answers within a heartbeat interval. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEADER_LOST")
+    void shouldCloseASessionWithTheMissThatIsOneTooMany(Topology topology) throws Exception {
+        SilentClient silent = SilentClient.connect(connection(topology), unused());
+        awaitClosed(silent.session());
+        assertThat(silent.heartbeats()).hasSize(FAIL_COUNT + 1);
+    }
+}
