@@ -1,8 +1,8 @@
 package io.stanchion.node.cluster;
 
 import java.time.Instant;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LogEvent;
@@ -13,6 +13,7 @@ import org.apache.logging.log4j.core.config.Property;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
 /**
  * Attaches the leader changes during a test to its failure, because an unplanned election explains many symptoms. JUnit loads this class as
@@ -20,16 +21,18 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class TermChanges extends AbstractAppender implements BeforeEachCallback, AfterEachCallback {
     private static final String LOGGER = "io.stanchion.node.delivery.LeaderTerm";
+    private static final Namespace NAMESPACE = Namespace.create(TermChanges.class);
 
-    private final Queue<String> changes = new ConcurrentLinkedQueue<>();
+    /** Of all tests, because tests may run side by side. */
+    private final List<String> changes = new CopyOnWriteArrayList<>();
 
     public TermChanges() {
         super("term-changes", null, null, true, Property.EMPTY_ARRAY);
     }
 
     @Override
-    public void beforeEach(ExtensionContext context) {
-        changes.clear();
+    public synchronized void beforeEach(ExtensionContext context) {
+        context.getStore(NAMESPACE).put(this, changes.size());
         start();
         Configurator.setLevel(LOGGER, Level.INFO);
         ((Logger) LogManager.getLogger(LOGGER)).addAppender(this);
@@ -44,7 +47,8 @@ public final class TermChanges extends AbstractAppender implements BeforeEachCal
     @Override
     public void afterEach(ExtensionContext context) {
         context.getExecutionException().ifPresent(failure -> {
-            Throwable note = new Throwable("term changes in this JVM during the test: " + changes);
+            int before = context.getStore(NAMESPACE).getOrDefault(this, Integer.class, 0);
+            Throwable note = new Throwable("term changes in this JVM during the test: " + changes.stream().skip(before).toList());
             note.setStackTrace(new StackTraceElement[0]);
             failure.addSuppressed(note);
         });
