@@ -19,7 +19,8 @@ import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.wire.Credentials;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.Timeouts;
 import io.stanchion.testkit.UsedHeap;
 import java.io.BufferedReader;
@@ -40,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares what a connection is charged with the heap that it takes. */
-@Soak
+@InSuite(Suite.RESOURCES)
 class ConnectionCostTest {
     private static final String LONGEST = "\u20ac".repeat(ConnectOptions.NAME_LENGTH_MAX);
     private static final String CONNECT =

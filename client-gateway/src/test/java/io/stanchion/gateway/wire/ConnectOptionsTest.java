@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.testkit.SeededTest;
-import io.stanchion.testkit.Soak;
-import io.stanchion.testkit.UsedHeap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
@@ -83,17 +81,5 @@ class ConnectOptionsTest {
         assertThat(options.name()).isEqualTo(name);
         assertThat(options.lang()).isEqualTo(library);
         assertThat(options.version()).isEqualTo(library);
-    }
-
-    @Test
-    @Soak
-    void shouldNotKeepTheNamesOfUnknownFields() throws IOException {
-        new ConnectOptions().merge(bytes(RIGHT));
-        long before = UsedHeap.bytes();
-        for (int i = 0; i < 5_000; i++) {
-            new ConnectOptions().merge(bytes("{\"" + i + "x".repeat(4_000) + "\":1}"));
-        }
-
-        assertThat(UsedHeap.bytes() - before).isLessThan(2 << 20);
     }
 }

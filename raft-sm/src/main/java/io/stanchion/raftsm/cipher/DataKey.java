@@ -39,9 +39,14 @@ public final class DataKey {
      * @param aead the cipher for encryption; values of either cipher can be decrypted
      */
     public static DataKey derive(String passphrase, String clusterId, Aead aead) {
+        return derive(passphrase, clusterId, aead, ITERATIONS);
+    }
+
+    /** For tests that only need some key: with one iteration, the derivation takes no time. */
+    public static DataKey derive(String passphrase, String clusterId, Aead aead, int iterations) {
         char[] secret = passphrase.toCharArray();
         byte[] salt = ("stanchion data " + clusterId).getBytes(StandardCharsets.UTF_8);
-        PBEKeySpec spec = new PBEKeySpec(secret, salt, ITERATIONS, KEY_BITS);
+        PBEKeySpec spec = new PBEKeySpec(secret, salt, iterations, KEY_BITS);
         try {
             byte[] master = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(spec)

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ValueCipherTest {
-    private static final DataKey KEY = DataKey.derive("a passphrase", "orders", Aead.AES);
+    private static final DataKey KEY = DataKey.derive("a passphrase", "orders", Aead.AES, 1);
     private static final byte[] ASSOCIATED_DATA = bytes("here");
 
     /** Cipher, mark, salt, number: what must differ between any two values, as far as it chooses key and nonce. */
@@ -30,6 +31,14 @@ class ValueCipherTest {
 
     private static byte[] open(ValueCipher valueCipher, byte[] encrypted) {
         return valueCipher.decrypt(ByteBuffer.wrap(encrypted), ASSOCIATED_DATA);
+    }
+
+    /** Existing data becomes unreadable if this value changes. It was computed with Python's hashlib. */
+    @Test
+    void shouldDeriveTheSameKeyInEveryVersion() {
+        byte[] check = DataKey.derive("A passphrase", "orders", Aead.AES).check();
+
+        assertThat(HexFormat.of().formatHex(check)).isEqualTo("57dfe9a31d447c060df53f82755c7976");
     }
 
     @ParameterizedTest
@@ -50,7 +59,7 @@ class ValueCipherTest {
     @EnumSource
     void shouldDecryptValuesOfAnotherNodeWhicheverCipherItPrefers(Aead aead) {
         byte[] encrypted = KEY.with(aead).valueCipher("log").encrypt(bytes("a message"), ASSOCIATED_DATA);
-        DataKey sameElsewhere = DataKey.derive("a passphrase", "orders", Aead.AES);
+        DataKey sameElsewhere = DataKey.derive("a passphrase", "orders", Aead.AES, 1);
         assertThat(open(sameElsewhere.valueCipher("log"), encrypted)).isEqualTo(bytes("a message"));
     }
 
@@ -96,8 +105,8 @@ class ValueCipherTest {
     void shouldSayThatTheKeyIsAnotherWhenPassphraseOrClusterDiffer() {
         byte[] encrypted = KEY.valueCipher("log").encrypt(bytes("a message"), ASSOCIATED_DATA);
         for (DataKey other : List.of(
-                DataKey.derive("A passphrase", "orders", Aead.AES),
-                DataKey.derive("a passphrase", "invoices", Aead.AES))) {
+                DataKey.derive("A passphrase", "orders", Aead.AES, 1),
+                DataKey.derive("a passphrase", "invoices", Aead.AES, 1))) {
             assertThat(other.matches(KEY.check())).isFalse();
             assertThatThrownBy(() -> open(other.valueCipher("log"), encrypted))
                     .isInstanceOf(DecryptionException.class)
@@ -161,7 +170,7 @@ class ValueCipherTest {
         byte[] hash = KEY.nameHash().of(name);
         assertThat(KEY.with(Aead.CHACHA).nameHash().of(name)).isEqualTo(hash);
         assertThat(KEY.nameHash().of(bytes("alicf"))).isNotEqualTo(hash);
-        assertThat(DataKey.derive("another", "orders", Aead.AES).nameHash().of(name))
+        assertThat(DataKey.derive("another", "orders", Aead.AES, 1).nameHash().of(name))
                 .isNotEqualTo(hash);
     }
 

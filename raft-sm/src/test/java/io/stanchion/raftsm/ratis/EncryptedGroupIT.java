@@ -2,6 +2,7 @@ package io.stanchion.raftsm.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.cipher.Aead;
@@ -17,12 +18,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 
+@Execution(CONCURRENT)
 class EncryptedGroupIT {
-    private static final DataKey KEY = DataKey.derive("a passphrase", "orders", Aead.AES);
+    private static final DataKey KEY = DataKey.derive("a passphrase", "orders", Aead.AES, 1);
     private static final Encryption AES = Encryption.with(KEY);
     private static final Encryption CHACHA = Encryption.with(KEY.with(Aead.CHACHA));
-    private static final Encryption OTHER = Encryption.with(DataKey.derive("another passphrase", "orders", Aead.AES));
+    private static final Encryption OTHER = Encryption.with(DataKey.derive("another passphrase", "orders", Aead.AES, 1));
     private static final ByteString CONN_ID = ByteString.copyFromUtf8("connection of alice");
 
     @TempDir

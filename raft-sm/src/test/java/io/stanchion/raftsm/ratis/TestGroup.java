@@ -108,7 +108,7 @@ final class TestGroup implements AutoCloseable {
 
     TestNode awaitLeader() {
         await("a leader")
-                .pollInterval(Duration.ofMillis(20))
+                .pollDelay(Duration.ZERO)
                 .until(() -> running.values().stream().anyMatch(TestNode::isLeading));
         return running.values().stream().filter(TestNode::isLeading).findFirst().orElseGet(this::awaitLeader);
     }
@@ -116,13 +116,14 @@ final class TestGroup implements AutoCloseable {
     /** Sends a batch to the current leader until it is answered. Its number ensures that it is applied once. */
     BatchReply submit(Batch batch) {
         return await("an answer")
+                .pollDelay(Duration.ZERO)
                 .ignoreExceptions()
                 .until(() -> awaitLeader().submit(batch), reply -> reply.getExpectedNumber() == 0);
     }
 
     void awaitApplied(TestNode node, long index) {
         await("entry " + index + " on " + node.id())
-                .pollInterval(Duration.ofMillis(20))
+                .pollDelay(Duration.ZERO)
                 .until(() -> node.machine().appliedIndex() >= index);
     }
 

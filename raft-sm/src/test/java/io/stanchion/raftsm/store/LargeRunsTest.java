@@ -252,7 +252,7 @@ class LargeRunsTest {
     void shouldEncryptBlobs() throws Exception {
         store.close();
         Directories.delete(directory.resolve("db"));
-        encryption = Encryption.with(DataKey.derive("a passphrase", "orders", Aead.AES));
+        encryption = Encryption.with(DataKey.derive("a passphrase", "orders", Aead.AES, 1));
         index = 0;
         start();
         publish("orders", 1, MESSAGE_BYTES);

@@ -2,13 +2,13 @@ package io.stanchion.raftsm.transport;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -47,8 +47,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** A real Ratis follower. The test plays its leaders, whose addresses nobody listens on. */
+@Execution(CONCURRENT)
 class FollowerIT {
     private static final RaftPeerId FOLLOWER = RaftPeerId.valueOf("c");
     private static final String MEMBERS = "abcde";
@@ -113,7 +115,6 @@ class FollowerIT {
     }
 
     @Test
-    @Soak
     void shouldKeepAFirstConfigurationThatReplacesAnother() throws Exception {
         append(request("a", 1, configuration(1, 0, "abc")));
 
@@ -134,7 +135,6 @@ class FollowerIT {
     }
 
     @Test
-    @Soak
     void shouldForgetAConfigurationWhoseEntryIsReplaced() throws Exception {
         append(request("a", 1, configuration(1, 0, "abc"), command(1, 1), configuration(1, 2, "abcde")));
 
@@ -154,7 +154,6 @@ class FollowerIT {
     }
 
     @Test
-    @Soak
     void shouldKeepAConfigurationThatEndsItsCandidacy() throws Exception {
         append(request("a", 1, configuration(1, 0, "abc"), command(1, 1)));
         server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
@@ -168,7 +167,6 @@ class FollowerIT {
     }
 
     @Test
-    @Soak
     void shouldIgnoreTheEntriesAndTheConfigurationOfADeposedLeader() throws Exception {
         append(request("b", 2, configuration(1, 0, "abc"), configuration(2, 1, "abcde")));
 

@@ -3,11 +3,7 @@ package io.stanchion.gateway.core.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.testkit.Soak;
-import io.stanchion.testkit.UsedHeap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ChargedMapTest {
     private static final long MEMORY_BYTES = 64 << 20;
@@ -20,7 +16,7 @@ class ChargedMapTest {
         return map;
     }
 
-    private static Subject key(int number, int length) {
+    static Subject key(int number, int length) {
         return Subject.of(String.valueOf(10_000_000 + number) + "x".repeat(length - 8));
     }
 
@@ -51,27 +47,5 @@ class ChargedMapTest {
 
         map.put(key(2, ChargedMap.FREE_BYTES), true);
         assertThat(map.get(key(2, ChargedMap.FREE_BYTES))).isNull();
-    }
-
-    @Soak
-    @ParameterizedTest
-    @ValueSource(ints = {8, 33, 500})
-    void shouldChargeAtLeastTheMeasuredHeapAlsoWhenMostEntriesAreGone(int length) {
-        int count = 40_000;
-        long empty = UsedHeap.bytes();
-        ChargedMap<Boolean> map = newMap("ann");
-        for (int i = 0; i < count; i++) {
-            map.put(key(i, length), true);
-        }
-        long full = UsedHeap.bytes() - empty;
-        long charged = memory.takenBytes();
-        for (int i = 0; i < count; i++) {
-            map.remove(key(i, length));
-        }
-        long emptied = UsedHeap.bytes() - empty; // before the first assertion, which loads classes
-
-        assertThat(charged).isBetween(full, 2 * full);
-        assertThat(emptied).as("less than a reference for each").isLessThan(4L * count);
-        assertThat(map.get(key(0, length))).isNull(); // keeps the map reachable
     }
 }

@@ -29,10 +29,11 @@ import io.stanchion.gateway.security.tls.ClientTlsFiles;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Logins, TLS, permissions and loops between one node and a real server. NKeys and TLS before INFO need a server newer than 2.9. */
-@Soak
+@InSuite(Suite.LINKS)
 class ReferenceAccessTest {
     @TempDir
     private static Path directory;

@@ -18,22 +18,20 @@ import io.nats.client.PushSubscribeOptions;
 import io.nats.client.Subscription;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
-import io.nats.client.impl.Headers;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -41,49 +39,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Interest and messages between one node and a real server, in both roles. */
-class ReferenceTrafficTest {
+@InSuite(Suite.LINKS)
+class ReferenceTrafficTest extends ReferenceLeafFixture {
     private static final String ALL = "versionsAndRoles";
-
-    @AutoClose
-    private final LeafNetwork network = new LeafNetwork();
-
-    private TestLeafNode node;
-    private ReferenceServer reference;
-    private TestClient near;
-    private TestClient far;
-
-    /** The role of our node. */
-    enum Role {
-        HUB,
-        SPOKE
-    }
 
     static Stream<Arguments> versionsAndRoles() {
         return Stream.of(Version.values())
                 .flatMap(version -> Stream.of(Role.values()).map(role -> Arguments.of(version, role)));
     }
 
-    private void link(Version version, Role role, String more) throws Exception {
-        if (role == Role.HUB) {
-            node = network.hub(Authenticator.OPEN);
-            reference = network.referenceSpoke(
-                    version, "{ url: \"nats-leaf://127.0.0.1:%d\" }".formatted(node.leafPort()), more);
-        } else {
-            int port = LoopbackPorts.free(1);
-            reference = network.referenceHub(version, port, "", more);
-            node = network.spoke(remote(port));
-        }
-        near = network.client(node.clientPort());
-        far = network.client(reference.port());
-    }
-
-    @ParameterizedTest
-    @EnumSource(Role.class)
-    void shouldExchangeMessagesWithTheLatestServer(Role role) throws Exception {
-        shouldCarryHeadersWildcardsAndRequestsBothWaysWithOneCopyForEachSubscription(Version.LATEST, role);
-    }
-
-    @Soak
     @ParameterizedTest
     @MethodSource(ALL)
     void shouldCarryHeadersWildcardsAndRequestsBothWaysWithOneCopyForEachSubscription(Version version, Role role)
@@ -94,28 +58,6 @@ class ReferenceTrafficTest {
         assertCarried(far, near, "down");
     }
 
-    private static void assertCarried(TestClient from, TestClient to, String prefix) throws Exception {
-        Subscription literal = to.nats().subscribe(prefix + ".a");
-        Subscription star = to.nats().subscribe(prefix + ".*");
-        Subscription rest = to.nats().subscribe(prefix + ".>");
-        Subscription echo = from.nats().subscribe(prefix + ".a");
-        from.syncWith(to);
-
-        from.nats().publish(prefix + ".a", "answers", new Headers().add("Trace", "7"), new byte[100_000]);
-        from.publish(prefix + ".b.c");
-        from.syncWith(to);
-
-        Message message = literal.nextMessage(TIMEOUT);
-        assertThat(message.getHeaders().get("Trace")).containsExactly("7");
-        assertThat(message.getReplyTo()).isEqualTo("answers");
-        assertThat(message.getData()).hasSize(100_000);
-        assertThat(received(literal)).isEmpty();
-        assertThat(received(star)).containsExactly(prefix + ".a");
-        assertThat(received(rest)).containsExactly(prefix + ".a", prefix + ".b.c");
-        assertThat(received(echo)).hasSize(1);
-    }
-
-    @Soak
     @ParameterizedTest
     @MethodSource(ALL)
     void shouldEndInterestWithTheLastSubscriberAndWithTheLinkAndRestoreItAfterAReconnect(Version version, Role role)
@@ -149,7 +91,6 @@ class ReferenceTrafficTest {
         from.awaitNoResponders("service");
     }
 
-    @Soak
     @ParameterizedTest
     @MethodSource(ALL)
     void shouldGiveEachQueueAMessageOnceAndPreferNearMembers(Version version, Role role) throws Exception {
@@ -186,7 +127,6 @@ class ReferenceTrafficTest {
                 .isOne();
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldShareAQueueAmongSpokesByWeightsThatFollowEachJoinAndLeave(Version version) throws Exception {
@@ -198,7 +138,6 @@ class ReferenceTrafficTest {
         assertSharedByWeight(near, far, second);
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldTellAHubTheWeightOfAQueueAfterEachJoinAndLeave(Version version) throws Exception {
@@ -242,7 +181,6 @@ class ReferenceTrafficTest {
         return received(member).size();
     }
 
-    @Soak
     @ParameterizedTest
     @MethodSource(ALL)
     void shouldKeepAccountsApartAndAnswerAFarRequestToAnImportedServiceOnce(Version version, Role role)
@@ -311,7 +249,6 @@ class ReferenceTrafficTest {
         }
     }
 
-    @Soak
     @ParameterizedTest
     @MethodSource(ALL)
     void shouldReadAJetStreamBehindTheLinkWithTheRightSubjectsAndAcksThatCount(

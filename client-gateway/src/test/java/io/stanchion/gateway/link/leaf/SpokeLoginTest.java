@@ -21,57 +21,21 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.testkit.Soak;
-import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who may link to this node as a spoke, and for how long. */
-class SpokeLoginTest {
+class SpokeLoginTest extends SpokeFixture {
     private static final String ANN = "'user':'ann','pass':'secret'";
     private static final String REFUSED = "-ERR 'Authorization Violation'";
     private static final String TOO_MANY = "-ERR 'maximum account active connections exceeded'";
-
-    @AutoClose
-    private final LeafNetwork network = new LeafNetwork();
-
-    private TestLeafNode hub;
-
-    /** @param fields of CONNECT, from the nonce */
-    private ScriptedPeer connect(UnaryOperator<String> fields) throws IOException {
-        ScriptedPeer spoke = network.add(ScriptedPeer.dial(hub.leafPort()));
-        String nonce = spoke.readLine().replaceAll(".*'nonce':'([^']*)'.*", "$1");
-        spoke.say("CONNECT {" + fields.apply(nonce) + "}");
-        return spoke;
-    }
-
-    private ScriptedPeer connect(String fields) throws IOException {
-        return connect(nonce -> fields);
-    }
-
-    private ScriptedPeer link(String fields) throws IOException {
-        return linked(connect(fields));
-    }
-
-    private static ScriptedPeer linked(ScriptedPeer spoke) throws IOException {
-        assertThat(spoke.readLine()).contains("'connect_info':true");
-        spoke.sync();
-        return spoke;
-    }
-
-    private ScriptedPeer connect(String name, JwtAccount account, String jwt) throws IOException {
-        return connect(nonce -> "'name':'%s','jwt':'%s','sig':'%s'".formatted(name, jwt, account.sign(nonce)));
-    }
 
     @Test
     void shouldAcceptOnlyTheUsersOfThePortIfItHasAny() throws Exception {
@@ -242,37 +206,5 @@ class SpokeLoginTest {
         linked(spoke);
         assertThat(hub.interestOfLinks()).containsExactly("early");
         assertThat(fetches).isEmpty();
-    }
-
-    @Test
-    @Soak
-    void shouldNotCountTheFetchOfAnAccountAgainstTheLoginTimeout() throws Exception {
-        JwtAccount account = new JwtAccount();
-        CompletableFuture<String> fetch = new CompletableFuture<>();
-        Listener port =
-                new Listener(LOOPBACK, -1, "", false, TlsSettings.OFF, "", new Authorization(List.of(), "", 3_000));
-        hub = network.node("hub", account.authenticator((key, ip) -> fetch), config(port));
-        String jwt = account.userJwt("", "");
-        ScriptedPeer spoke = connect("a", account, jwt);
-
-        ScriptedPeer silent = network.add(ScriptedPeer.dial(hub.leafPort()));
-        assertThat(silent.readAll()).endsWith("-ERR 'Authentication Timeout'");
-        account.issue(-1, false);
-        fetch.complete("");
-
-        linked(spoke);
-    }
-
-    @Test
-    @Soak
-    void shouldEndALinkWhenItsJwtExpires() throws Exception {
-        JwtAccount account = new JwtAccount();
-        account.issue(-1, false);
-        hub = network.hub(account.authenticator());
-        String expiry = ",'exp':" + Instant.now().plusSeconds(5).getEpochSecond();
-
-        ScriptedPeer spoke = linked(connect("a", account, account.userJwt(expiry, "")));
-
-        assertThat(spoke.readAll()).endsWith("-ERR 'User Authentication Expired'");
     }
 }

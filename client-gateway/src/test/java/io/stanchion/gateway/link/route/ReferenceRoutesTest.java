@@ -22,10 +22,11 @@ import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.Traffic;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** One node in a cluster of real servers, which keep their defaults. */
+@InSuite(Suite.LINKS)
 class ReferenceRoutesTest {
     private static final String ACCOUNTS = """
             accounts {
@@ -102,12 +104,6 @@ class ReferenceRoutesTest {
         return resources.connect(real.port(), account);
     }
 
-    @Test
-    void shouldCarryMessagesAndRequestsToTheLatestServer() throws Exception {
-        shouldCarryHeadersWildcardsAndRequestsBothWays(Version.LATEST, Role.ACCEPTING);
-    }
-
-    @Soak
     @ParameterizedTest
     @MethodSource("all")
     void shouldCarryHeadersWildcardsAndRequestsBothWays(Version version, Role role) throws Exception {
@@ -121,7 +117,6 @@ class ReferenceRoutesTest {
         Traffic.assertRequestsWithFreshInboxesAreAnswered(there, here, 100);
     }
 
-    @Soak
     @ParameterizedTest
     @MethodSource("all")
     void shouldEndInterestWithItsSubscriberOrRouteAndAnnounceItAgain(Version version, Role role) throws Exception {
@@ -145,7 +140,6 @@ class ReferenceRoutesTest {
                 .isEqualTo("back");
     }
 
-    @Soak
     @ParameterizedTest
     @MethodSource("all")
     void shouldGiveEachQueueAMessageOnceAndShareByWeight(Version version, Role role) throws Exception {
@@ -182,7 +176,6 @@ class ReferenceRoutesTest {
         assertThat(Traffic.take(plain)).isEqualTo(sent);
     }
 
-    @Soak
     @ParameterizedTest
     @MethodSource("all")
     void shouldKeepAccountsApartAndAnswerAnImportedServiceOnce(Version version, Role role) throws Exception {
@@ -218,7 +211,6 @@ class ReferenceRoutesTest {
     }
 
     /** JetStream in a cluster needs two members for its own Raft group. They serve its API in the system account. */
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldLetOurClientReadAndAcknowledgeAJetStream(Version version, @TempDir Path directory) throws Exception {
@@ -266,7 +258,6 @@ class ReferenceRoutesTest {
         await("the ack").until(() -> consumer.getConsumerInfo().getAckFloor().getStreamSequence() == 1);
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldJoinTwoServersThatKnowOnlyThisNodeWithPasswordAndTls(Version version, @TempDir Path directory)
@@ -294,7 +285,6 @@ class ReferenceRoutesTest {
         assertThat(node.peers()).containsExactly("one", "two");
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldDialWithAPasswordAndOnlyWithTheRightCertificate(Version version, @TempDir Path directory)
@@ -318,7 +308,6 @@ class ReferenceRoutesTest {
     }
 
     /** The server dials back without a login at once. */
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldRestoreADialledRouteWithAPasswordAfterItHasBroken(Version version) throws Exception {
@@ -340,7 +329,6 @@ class ReferenceRoutesTest {
         Traffic.assertOneCopyForEachSubscription(here("A"), there("A"));
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldKeepOneRouteIfBothSidesDialAndSeeNoFurtherAttempts(Version version) throws Exception {
@@ -362,7 +350,6 @@ class ReferenceRoutesTest {
         Traffic.assertOneCopyForEachSubscription(here("A"), there("A"));
     }
 
-    @Soak
     @ParameterizedTest
     @MethodSource("all")
     void shouldGiveItsClusterNameToAServerWithoutOne(Version version, Role role) throws Exception {
@@ -376,7 +363,6 @@ class ReferenceRoutesTest {
         assertThat(there("A").getServerInfo().getCluster()).isEqualTo("east");
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldTellClientsOfBothServersUntilThisNodeIsALameDuck(Version version) throws Exception {
@@ -393,7 +379,6 @@ class ReferenceRoutesTest {
     }
 
     /** 2.9 repeats its interest in the global account only. */
-    @Soak
     @Test
     void shouldGetTheInterestThatAReloadHasAllowedToExport() throws Exception {
         real = startReal(Version.LATEST, "real", cluster(routePort, ""));

@@ -13,7 +13,9 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.ReferenceServer.Version;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,6 +53,24 @@ class RoutesTest {
                 false);
     }
 
+    /** {@link ReferenceRoutesTest} has the other versions, roles and features. */
+    @Test
+    void shouldCarryMessagesAndRequestsToTheLatestNatsServer() throws Exception {
+        RouteNode node = start("a", settings());
+        ReferenceServer real = resources.add(ReferenceServer.start(Version.LATEST, "real", """
+                accounts { A { users: [{ user: A, password: p }] } }
+                cluster { name: east, listen: "127.0.0.1:%d", routes: ["nats://127.0.0.1:%d"] }
+                """.formatted(LoopbackPorts.free(1), node.port())));
+        awaitPeers(node, "real");
+        Connection here = resources.connect(node.clientPort(), "A");
+        Connection there = resources.connect(real.port(), "A");
+
+        Traffic.assertOneCopyForEachSubscription(here, there);
+        Traffic.assertOneCopyForEachSubscription(there, here);
+        Traffic.assertRequestsWithFreshInboxesAreAnswered(here, there, 100);
+        Traffic.assertRequestsWithFreshInboxesAreAnswered(there, here, 100);
+    }
+
     @Test
     void shouldFormAFullMeshFromOneSeedWithTheOwnLogin() throws Exception {
         RouteNode seed = start("seed", settings().withLogin("route", "s3cret"));
@@ -77,7 +97,6 @@ class RoutesTest {
         awaitPeers(one, "seed", "two");
     }
 
-    @Soak
     @Test
     void shouldExpectTheConfiguredHostNameInTheCertificateOfALearnedServer(@TempDir Path directory) throws Exception {
         TlsSettings tls = tls(TestKeys.generate(directory, "member", "localhost"));

@@ -28,21 +28,22 @@ import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.Traffic;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One node, and clusters of nats-server. */
+@InSuite(Suite.LINKS)
 class ReferenceSuperClusterTest {
     private static final String ACCOUNTS = """
             no_auth_user: A
@@ -87,17 +88,6 @@ class ReferenceSuperClusterTest {
         return new Pair(resources.connect(node.clientPort(), account), resources.connect(server.port(), account));
     }
 
-    @Test
-    void shouldExchangeMessagesWithTheLatestServer() throws Exception {
-        ReferenceServer far = start(Version.LATEST, "far-1", ACCOUNTS + gateway("far", farPort, ""));
-        TestNode near = named("near").dialling("far", farPort).start(resources);
-
-        for (Way way : connect(near, far, "A").bothWays()) {
-            Traffic.assertOneCopyForEachSubscription(way.from, way.to);
-        }
-    }
-
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldCarryMessagesQueuesAndRequestsBothWaysIfOnlyTheOtherSideKnowsThisOne(Version version) throws Exception {
@@ -115,7 +105,6 @@ class ReferenceSuperClusterTest {
         assertThat(far.log()).doesNotContain("[ERR]");
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldForgetInterestWithTheLinkAndRestoreItAfterAReconnect(Version version) throws Exception {
@@ -141,7 +130,6 @@ class ReferenceSuperClusterTest {
         await().until(() -> Traffic.hasNoResponders(after.far, "near.service"));
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldKeepAccountsApartAndAnswerAnImportedServiceOnce(Version version) throws Exception {
@@ -187,7 +175,6 @@ class ReferenceSuperClusterTest {
         node.server.change("A", new AccountRules(AccountRules.Limits.NONE, List.of(service)));
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldCarryAnAccountThatAppearsAfterTheHandshake(Version version) throws Exception {
@@ -206,7 +193,6 @@ class ReferenceSuperClusterTest {
         }
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldDiscoverAThirdClusterAndTellOthersOfIt(Version version) throws Exception {
@@ -225,7 +211,6 @@ class ReferenceSuperClusterTest {
         await().untilAsserted(() -> assertThat(near.outbound()).containsExactly("far", "fourth", "third"));
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldRejectAnUnknownClusterAndPassNothingFromOneClusterToAnother(Version version) throws Exception {
@@ -252,7 +237,6 @@ class ReferenceSuperClusterTest {
         assertThat(take(beyond.get(1))).isEmpty();
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldLinkWithMutualTlsAndRefuseAnotherCertificate(Version version, @TempDir Path directory) throws Exception {
@@ -279,7 +263,6 @@ class ReferenceSuperClusterTest {
         assertThat(suspicious.links()).isEmpty();
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldLinkOnlyWithTheRightPasswordAndPort(Version version) throws Exception {
@@ -310,7 +293,6 @@ class ReferenceSuperClusterTest {
                 false);
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource(Version.class)
     void shouldLetAClientUseAJetStreamInAnotherCluster(Version version, @TempDir Path directory) throws Exception {

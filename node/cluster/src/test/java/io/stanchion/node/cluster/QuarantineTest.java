@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.proto.peer.PeerStateReply;
@@ -17,8 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** When a node stops using its data, and when it must go on with it. */
+@Execution(CONCURRENT)
 class QuarantineTest {
     private static final PeerStateReply WELL =
             PeerStateReply.newBuilder().setLeader("b").build();

@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.cluster.leader.RaftAdmin;
 import io.stanchion.node.cluster.membership.RemovedNodeException;
@@ -13,8 +14,10 @@ import io.stanchion.testkit.LoopbackPorts;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** Changes of a real group's members. */
+@Execution(CONCURRENT)
 class RaftAdminIT extends RaftGroupTestBase {
     @Test
     void shouldGrowReplaceAndShrinkTheGroup() throws Exception {

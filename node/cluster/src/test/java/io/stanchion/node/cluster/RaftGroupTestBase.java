@@ -33,6 +33,8 @@ abstract class RaftGroupTestBase {
     @TempDir
     Path directory;
 
+    private final String clusterId = TestMember.newClusterId();
+
     final Map<String, TestMember> running = new ConcurrentHashMap<>();
     List<TestMember> members = List.of();
 
@@ -56,7 +58,7 @@ abstract class RaftGroupTestBase {
         List<GroupMember> configured = new ArrayList<>(awaitLeader().raft().members());
         configured.add(new GroupMember(id, "127.0.0.1", LoopbackPorts.free(1), LoopbackPorts.free(1)));
         TestMember joining = new TestMember(
-                new RaftSettings("orders", id, "127.0.0.1", configured, true, TestMember.ELECTIONS),
+                new RaftSettings(clusterId, id, "127.0.0.1", configured, true, TestMember.ELECTIONS),
                 directory.resolve(id),
                 LogBudget.defaults(),
                 running);
@@ -85,7 +87,7 @@ abstract class RaftGroupTestBase {
         members = voters.stream()
                 .map(GroupMember::nodeId)
                 .map(id -> new TestMember(
-                        new RaftSettings("orders", id, "127.0.0.1", voters, true, elections),
+                        new RaftSettings(clusterId, id, "127.0.0.1", voters, true, elections),
                         directory.resolve(id),
                         budget,
                         running))
@@ -94,7 +96,7 @@ abstract class RaftGroupTestBase {
     }
 
     static ConditionFactory awaiting() {
-        return await().pollInterval(Duration.ofMillis(10));
+        return await().pollInterval(Duration.ofMillis(10)).pollDelay(Duration.ZERO);
     }
 
     TestMember awaitLeader() {

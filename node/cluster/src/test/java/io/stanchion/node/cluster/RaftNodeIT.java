@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.cluster.leader.RaftAdmin;
 import io.stanchion.node.cluster.leader.TransfereeSelector;
@@ -17,8 +18,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** The log of a real group: who leads, and what a member has that was away. */
+@Execution(CONCURRENT)
 class RaftNodeIT extends RaftGroupTestBase {
     /** Nothing of the log is kept behind a snapshot. */
     private static final LogBudget KEEP_NOTHING = new LogBudget(1 << 30, 0, Long.MAX_VALUE);

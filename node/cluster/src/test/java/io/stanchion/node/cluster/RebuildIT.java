@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.Checkpoint;
@@ -17,10 +18,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Directories of real nodes that have lost something: it comes back from the others, and what looks like a loss but is none does not matter. */
+@Execution(CONCURRENT)
 class RebuildIT {
     @TempDir
     private Path directory;

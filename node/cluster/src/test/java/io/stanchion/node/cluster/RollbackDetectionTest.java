@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.cluster.membership.Membership;
 import io.stanchion.node.cluster.membership.RemovedNodeException;
@@ -20,8 +21,10 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** A node with a log, and what the others remember of it: one that has less than it had must not vote. */
+@Execution(CONCURRENT)
 class RollbackDetectionTest extends MembershipFixture {
     @Test
     void shouldVoteWithALogWhenNobodyRemembersMore() throws Exception {

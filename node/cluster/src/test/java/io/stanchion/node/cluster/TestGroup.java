@@ -35,9 +35,10 @@ final class TestGroup implements AutoCloseable {
         List<GroupMember> voters = Stream.of("a", "b", "c")
                 .map(id -> new GroupMember(id, "127.0.0.1", LoopbackPorts.free(1), LoopbackPorts.free(1)))
                 .toList();
+        String clusterId = TestMember.newClusterId();
         members = voters.stream()
                 .map(self -> new TestMember(
-                        new RaftSettings("orders", self.nodeId(), "127.0.0.1", voters, true, TestMember.ELECTIONS),
+                        new RaftSettings(clusterId, self.nodeId(), "127.0.0.1", voters, true, TestMember.ELECTIONS),
                         directory.resolve(self.nodeId()),
                         LogBudget.defaults(),
                         running))

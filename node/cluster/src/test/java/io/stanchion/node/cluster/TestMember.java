@@ -50,6 +50,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
     static final ElectionTimeouts ELECTIONS = new ElectionTimeouts(2_000, 4_000, 300);
 
     private static final long TOGETHER_SECONDS_MAX = 60;
+    private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
     /** Checkpoints that this node has pulled. */
     final AtomicInteger pulls = new AtomicInteger();
@@ -80,6 +81,11 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
         this.directory = directory;
         this.budget = budget;
         this.group = group;
+    }
+
+    /** Ratis keeps the metrics of all servers in a JVM under their group and node IDs, so groups that run side by side need their own. */
+    static String newClusterId() {
+        return "cluster-" + CLUSTERS.incrementAndGet();
     }
 
     void start() throws IOException, InterruptedException {

@@ -31,7 +31,8 @@ import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** As {@link MemoryCostTest}, for streams with the subscriptions of their gateway, and for JetStream consumers. Their scans need a real store. */
-@Soak
+@InSuite(Suite.RESOURCES)
 final class JetStreamMemoryCostTest {
     private static final long CHARGE_BYTES = 8 << 20;
     private static final String ACCOUNT = "$G";

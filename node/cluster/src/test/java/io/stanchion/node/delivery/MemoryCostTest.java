@@ -15,7 +15,8 @@ import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.StartDeliveryProto;
 import io.stanchion.proto.command.SubscribeProto;
 import io.stanchion.raftsm.model.row.Changes;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.lang.ref.Reference;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares what the replicated state is charged with the heap that it takes on a leader: its model, its deliveries, and one copy as rows. */
-@Soak
+@InSuite(Suite.RESOURCES)
 final class MemoryCostTest {
     private static final long CHARGE_BYTES = 16 << 20;
 

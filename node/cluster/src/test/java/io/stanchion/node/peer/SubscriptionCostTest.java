@@ -20,7 +20,8 @@ import io.stanchion.node.peer.mesh.MeshLink;
 import io.stanchion.node.peer.mesh.PeerInAccount;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.Interest;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.UsedHeap;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares what a subscription is charged with the heap that it takes, on the node of its client and on another one. */
-@Soak
+@InSuite(Suite.RESOURCES)
 class SubscriptionCostTest {
     private static final long CHARGE_BYTES = 24 << 20;
 

@@ -33,7 +33,6 @@ import io.stanchion.raftsm.store.StoreSettings;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import io.stanchion.raftsm.store.stream.StreamModel.Stored;
 import io.stanchion.testkit.Seeds;
-import io.stanchion.testkit.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,12 +42,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -56,27 +53,17 @@ import org.junit.jupiter.api.io.TempDir;
  * stores that crash, one of them encrypted. Replies, digests and all reads must agree.
  */
 class StreamPropertyTest {
-    private static final Encryption ENCRYPTION = Encryption.with(DataKey.derive("a passphrase", "orders", Aead.AES));
+    private static final Encryption ENCRYPTION = Encryption.with(DataKey.derive("a passphrase", "orders", Aead.AES, 1));
 
     /** No run stays in memory once it is written, and the index is written often. */
     private static final StoreSettings SMALL = new StoreSettings(0, 64 << 10, 64 << 10, 1 << 20, 1 << 20, 50);
 
-    @TempDir
-    Path directory;
-
     @Test
-    void shouldBehaveLikeTheModelOnAllReplicas() {
-        play(Seeds.of(3), 200);
+    void shouldBehaveLikeTheModelOnAllReplicas(@TempDir Path directory) {
+        play(getClass(), directory, Seeds.of(3), 200);
     }
 
-    @Test
-    @Soak
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void shouldBehaveLikeTheModelForLong() {
-        play(Seeds.of(6), 1_200);
-    }
-
-    private void play(LongStream seeds, int steps) {
+    static void play(Class<?> test, Path directory, LongStream seeds, int steps) {
         seeds.forEach(seed -> {
             Path base = directory.resolve("seed-" + seed);
             try (StoredReplica plain = new StoredReplica(base.resolve("plain"), SMALL, Encryption.off());
@@ -86,7 +73,7 @@ class StreamPropertyTest {
                 encrypted.store().scrub(bytes -> {});
                 assertThat(Plaintext.find(base.resolve("encrypted"), "secret")).isEmpty();
             } catch (IOException | InterruptedException | RuntimeException | AssertionError e) {
-                throw Seeds.failure(getClass(), seed, e);
+                throw Seeds.failure(test, seed, e);
             }
         });
     }

@@ -2,6 +2,7 @@ package io.stanchion.node.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.cluster.MembershipFixture;
 import io.stanchion.node.storage.DataDirectory;
@@ -9,8 +10,10 @@ import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** What a running node learns from the other members, of them and of itself. */
+@Execution(CONCURRENT)
 class MembershipMonitorIT extends MembershipFixture {
     @Test
     void shouldMeetThoseWhoWereDownAtItsStart() throws Exception {

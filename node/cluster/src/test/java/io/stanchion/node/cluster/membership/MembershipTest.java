@@ -3,6 +3,7 @@ package io.stanchion.node.cluster.membership;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.cluster.MembershipFixture;
 import io.stanchion.node.storage.DataDirectory;
@@ -13,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** Who may vote, and what the others are asked before. */
+@Execution(CONCURRENT)
 class MembershipTest extends MembershipFixture {
 
     @Test

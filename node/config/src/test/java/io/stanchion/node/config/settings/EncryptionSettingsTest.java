@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -42,12 +43,6 @@ class EncryptionSettingsTest {
         return load(environment, streaming, flags).streaming().encryption();
     }
 
-    private static boolean isKey(String passphrase, EncryptionConfig encryption) {
-        EncryptionConfig expected = new EncryptionConfig(true, Aead.AES, passphrase, "");
-        Encryption derived = encryption.derive("test-cluster");
-        return derived.key().matches(expected.derive("test-cluster").key().check());
-    }
-
     @Test
     void shouldNotEncryptUnlessAsked() throws Exception {
         assertThat(encryption(Map.of(), "").isOn()).isFalse();
@@ -57,24 +52,25 @@ class EncryptionSettingsTest {
 
     @Test
     void shouldEncryptWhenAKeyIsSetWhereverItComesFrom() throws Exception {
-        assertThat(isKey("of file", encryption(Map.of(), "encryption_key: \"of file\"")))
-                .isTrue();
-        assertThat(isKey("of flag", encryption(Map.of(), "", "-encryption_key", "of flag")))
-                .isTrue();
-        assertThat(isKey("e", encryption(Map.of(VARIABLE, "e"), "encrypt: true")))
-                .isTrue();
-        assertThat(isKey("e", encryption(Map.of(VARIABLE, "e"), "", "-encrypt")))
-                .isTrue();
+        assertThat(encryption(Map.of(), "encryption_key: \"of file\"").passphrase()).isEqualTo("of file");
+        assertThat(encryption(Map.of(), "", "-encryption_key", "of flag").passphrase()).isEqualTo("of flag");
+        assertThat(encryption(Map.of(VARIABLE, "e"), "encrypt: true").passphrase()).isEqualTo("e");
+        assertThat(encryption(Map.of(VARIABLE, "e"), "", "-encrypt").passphrase()).isEqualTo("e");
         assertThat(encryption(Map.of(), "encrypt: false, encryption_key: k").isOn())
                 .isTrue();
     }
 
     @Test
+    void shouldDeriveTheKeyFromThePassphraseAndTheClusterId() throws Exception {
+        Encryption derived = encryption(Map.of(), "encryption_key: \"A passphrase\"").derive("orders");
+
+        assertThat(HexFormat.of().formatHex(derived.key().check())).isEqualTo("57dfe9a31d447c060df53f82755c7976");
+    }
+
+    @Test
     void shouldPreferTheFlagToTheFileAndTheEnvironmentToBoth() throws Exception {
-        assertThat(isKey("flag", encryption(Map.of(), "encryption_key: file", "-encryption_key", "flag")))
-                .isTrue();
-        assertThat(isKey("env", encryption(Map.of(VARIABLE, "env"), "encryption_key: file", "-encryption_key", "flag")))
-                .isTrue();
+        assertThat(encryption(Map.of(), "encryption_key: file", "-encryption_key", "flag").passphrase()).isEqualTo("flag");
+        assertThat(encryption(Map.of(VARIABLE, "env"), "encryption_key: file", "-encryption_key", "flag").passphrase()).isEqualTo("env");
     }
 
     @Test
