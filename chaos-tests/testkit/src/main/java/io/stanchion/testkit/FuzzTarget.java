@@ -10,10 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Jazzer runs in a JVM of its own, so its agent instruments no other test.
  */
 public abstract class FuzzTarget {
-    private static final long SECONDS = Long.getLong("fuzz.seconds", 30);
+    private static final long SECONDS = Long.getLong("fuzz.seconds", 0);
 
     /** An input that takes longer is a finding. */
     private static final int INPUT_SECONDS_MAX = 30;
@@ -60,10 +60,13 @@ public abstract class FuzzTarget {
         }
     }
 
-    @Test
-    @Soak
-    @Timeout(value = 30, unit = TimeUnit.DAYS) // the wait for the process has its own timeout
-    void shouldHoldForTheInputsThatTheFuzzerFinds(@TempDir Path scratch) throws Exception {
+    /** Has no test without {@code -Dfuzz.seconds}. */
+    @TestFactory
+    Stream<DynamicTest> shouldHoldForTheInputsThatTheFuzzerFinds(@TempDir Path scratch) {
+        return SECONDS > 0 ? Stream.of(DynamicTest.dynamicTest(SECONDS + " s", () -> search(scratch))) : Stream.empty();
+    }
+
+    private void search(Path scratch) throws Exception {
         Path results = Path.of("target", "fuzz", name).toAbsolutePath();
         Path corpus = Files.createDirectories(results.resolve("corpus"));
         int number = 0;
@@ -76,6 +79,8 @@ public abstract class FuzzTarget {
         try (ChildProcess jazzer = new ChildProcess(jazzer(results, corpus, scratch))) {
             Duration timeout = Duration.ofSeconds(SECONDS + INPUT_SECONDS_MAX).plus(Timeouts.TIMEOUT.multipliedBy(2));
             Files.writeString(results.resolve("jazzer.log"), jazzer.awaitExit(0, timeout));
+        } catch (AssertionError e) {
+            throw new AssertionError("the fuzzer failed; its inputs are in " + results + "\n" + e.getMessage(), e);
         }
     }
 

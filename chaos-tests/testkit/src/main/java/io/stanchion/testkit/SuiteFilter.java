@@ -20,6 +20,9 @@ public final class SuiteFilter implements PostDiscoveryFilter {
 
     @Override
     public FilterResult apply(TestDescriptor test) {
+        if (selected.equals(Optional.of(Suite.SOAK)) && SoakRun.isSelected()) {
+            return FilterResult.includedIf(SoakTests.current().orElseThrow().includes(test));
+        }
         return FilterResult.includedIf(
                 selected.isEmpty() || classOf(test).map(Suite::of).equals(selected));
     }
