@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import java.util.stream.Collectors;
 import io.stanchion.testkit.LinkKind;
 import java.util.EnumSet;
 import java.util.List;
@@ -101,6 +102,21 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
     public ClusterRequirements andSettings(String... lines) {
         return new ClusterRequirements(
                 nodes, parts, Stream.concat(settings.stream(), Stream.of(lines)).toList());
+    }
+
+    /** Whether the nodes and the clients are connected in the same way. One cluster can then meet both requirements. */
+    public boolean hasSameTopology(ClusterRequirements other) {
+        return nodes == other.nodes
+                && linkKind().equals(other.linkKind())
+                && has(Part.SHARED_STORE) == other.has(Part.SHARED_STORE);
+    }
+
+    /** The parts and settings of both, which must have the {@link #hasSameTopology same topology}. */
+    public ClusterRequirements and(ClusterRequirements other) {
+        return new ClusterRequirements(
+                nodes,
+                Stream.concat(parts.stream(), other.parts.stream()).collect(Collectors.toSet()),
+                Stream.concat(settings.stream(), other.settings.stream()).distinct().toList());
     }
 
     boolean hasNetworks() {

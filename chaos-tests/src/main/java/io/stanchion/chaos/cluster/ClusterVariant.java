@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -16,6 +17,8 @@ public record ClusterVariant(boolean tls, JvmProfile jvm) {
     }
 
     ClusterPlan applyTo(ClusterPlan plan) {
-        return (tls ? plan.withTls() : plan).withEnvironment(Map.of("STANCHION_JVM_PROFILE", jvm.label()));
+        Map<String, String> environment = new HashMap<>(plan.environment());
+        environment.put("STANCHION_JVM_PROFILE", jvm.label());
+        return (tls ? plan.withTls() : plan).withEnvironment(environment);
     }
 }

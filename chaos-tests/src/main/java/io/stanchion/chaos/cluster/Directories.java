@@ -50,7 +50,7 @@ public final class Directories {
      * Deletes a directory, ignoring errors: a leftover temporary directory is harmless, and errors cannot be reported
      * at exit.
      */
-    static void tryDelete(Path directory) {
+    public static void tryDelete(Path directory) {
         try {
             delete(directory);
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import java.util.Map;
 import io.stanchion.node.cli.command.ClusterCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -74,8 +75,14 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** A running cluster in a new temporary directory, with the setup that a fault requires. */
     public static ProcessCluster startFor(ClusterRequirements needs, ClusterVariant variant) {
+        return startFor(needs, variant, Map.of());
+    }
+
+    /** @param environment further variables for the nodes */
+    public static ProcessCluster startFor(ClusterRequirements needs, ClusterVariant variant, Map<String, String> environment) {
         Leftovers.sweep();
         ClusterPlan plan = ClusterPlan.ofSize(newDirectory(Leftovers.directoryPrefix()), needs.nodes())
+                .withEnvironment(environment)
                 .withClusterSettings(COMPARE_OFTEN)
                 .withStreamingSettings(needs.settings().toArray(String[]::new));
         if (needs.has(ClusterRequirements.Part.SHARED_STORE)) {

@@ -18,7 +18,7 @@ final class Elections {
      * the leader stays.
      */
     static void forceElectionWithout(NodeProcess node, ProcessCluster cluster, FaultLog faults) {
-        Await.tryUntil(LIMIT, () -> tryOne(node, cluster, faults));
+        Await.until("the leader did not change", LIMIT, () -> tryOne(node, cluster, faults));
     }
 
     private static boolean tryOne(NodeProcess node, ProcessCluster cluster, FaultLog faults) {

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.nemesis;
 
+import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.NodeException;
@@ -27,6 +28,7 @@ record LatentCorruption(Part part) implements Nemesis {
     static final ClusterRequirements FREQUENT_SCRUBS =
             ClusterRequirements.PLAIN.andSettings("scrub_interval: \"2s\"", "scrub_rate: 64MB");
 
+    private static final int ATTEMPTS_MAX = 3;
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     static List<Nemesis> variants() {
@@ -52,14 +54,24 @@ record LatentCorruption(Part part) implements Nemesis {
     public void inject(ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws IOException, InterruptedException {
         NodeProcess node = Targets.FOLLOWER.choose(cluster, random).get(0);
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            if (tryCorrupt(node, cluster, random, faults)) {
+                return;
+            }
+        }
+        throw new ClusterException(node.id() + " has not kept a file of " + part + " until its scrub");
+    }
+
+    /** Returns false if the node has no such file, or deletes it before the scrub. */
+    private boolean tryCorrupt(NodeProcess node, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
+            throws IOException, InterruptedException {
         FaultDuration.between(500, 2_000, random);
         finishFiles(node, cluster, faults);
         List<Path> files = part.filesOf(node).stream()
                 .filter(file -> part == Part.TABLE || OfflineCorruption.isClosedSegment(file))
                 .toList();
         if (files.isEmpty()) {
-            faults.record(node.id() + " has no such file yet: nothing done");
-            return;
+            return false;
         }
         Path file = files.get(random.nextInt(files.size()));
         Restarts.clearQuarantineHistory(node);
@@ -72,12 +84,14 @@ record LatentCorruption(Part part) implements Nemesis {
         Await.tryUntil(LIMIT, () -> before.hasOneOf(LogMark.CORRUPTION_LINES) || !Files.exists(file));
         if (before.hasOneOf(LogMark.CORRUPTION_LINES)) {
             faults.record(node.id() + " has noticed");
-        } else if (Files.exists(file)) {
+            return true;
+        }
+        if (Files.exists(file)) {
             throw new NodeException(
                     "node " + node.id() + " has not noticed that a bit of " + file + " is flipped: " + node.logTail());
-        } else {
-            faults.record(node.id() + " does not need that file any more"); // compacted in that moment, or purged
         }
+        faults.record(node.id() + " does not need that file any more"); // compacted in that moment, or purged
+        return false;
     }
 
     /** A segment of the log is finished by an election, and a table by a stop. */

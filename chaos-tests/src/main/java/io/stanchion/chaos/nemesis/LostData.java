@@ -1,5 +1,6 @@
 package io.stanchion.chaos.nemesis;
 
+import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.Directories;
@@ -23,6 +24,7 @@ import java.util.random.RandomGenerator;
  */
 final class LostData {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final int ATTEMPTS_MAX = 3;
     private static final long SEEN_MOST_SECONDS = 20;
 
     /** So that filler messages cause the beginning of the log to be purged. */
@@ -177,33 +179,45 @@ final class LostData {
             List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws InterruptedException, IOException {
         NodeProcess node = chosen.get(0);
-        Path arriving = node.dataDirectory().resolve("install");
         LogMark before = LogMark.of(node);
         try {
             LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(cluster.awaitLeader(LIMIT)));
-            node.kill();
-            Directories.delete(node.dataDirectory());
-            faults.record("deleted the data of " + node.id());
-            node.start();
-            boolean seen = Await.tryUntil(
-                    Duration.ofSeconds(SEEN_MOST_SECONDS),
-                    () -> !Directories.files(arriving).isEmpty());
-            node.kill();
-            List<Path> files = Directories.files(arriving);
-            if (seen && !files.isEmpty()) {
-                Path file = files.get(random.nextInt(files.size()));
-                FileCorruption fileCorruption =
-                        List.of(FileCorruption.values()).get(random.nextInt(FileCorruption.values().length));
-                faults.record(node.id() + ": " + fileCorruption
-                        + (fileCorruption.tryApply(file, random) ? " " : " not possible ") + file);
-            } else {
-                faults.record(node.id() + " had its database before it could be corrupted");
+            List<Path> files = List.of();
+            for (int attempt = 0; attempt < ATTEMPTS_MAX && files.isEmpty(); attempt++) {
+                files = interruptInstall(node, faults);
             }
+            if (files.isEmpty()) {
+                throw new ClusterException(node.id() + " was never stopped while it received a checkpoint");
+            }
+            Path file = files.get(random.nextInt(files.size()));
+            FileCorruption fileCorruption =
+                    List.of(FileCorruption.values()).get(random.nextInt(FileCorruption.values().length));
+            if (!fileCorruption.tryApply(file, random)) {
+                throw new ClusterException(file + " is empty");
+            }
+            faults.record(node.id() + ": " + fileCorruption + " " + file);
         } finally {
             node.kill();
             Restarts.startCorrupted(node, faults);
         }
         before.awaitOneOf(LogMark.DATA_LOSS_LINES);
+    }
+
+    /** Starts the node without data, and kills it as soon as a checkpoint arrives. Returns the files; none if the node was faster. */
+    private static List<Path> interruptInstall(NodeProcess node, FaultLog faults) throws IOException {
+        node.kill();
+        Directories.delete(node.dataDirectory());
+        faults.record("deleted the data of " + node.id());
+        node.start();
+        Await.tryUntil(Duration.ofSeconds(SEEN_MOST_SECONDS), () -> !arrivingFiles(node).isEmpty());
+        node.kill();
+        return arrivingFiles(node);
+    }
+
+    private static List<Path> arrivingFiles(NodeProcess node) {
+        return Directories.files(node.dataDirectory().resolve("install")).stream()
+                .filter(file -> file.toFile().length() > 0)
+                .toList();
     }
 
     /**

@@ -35,12 +35,29 @@ final class MembershipChange {
                         networks,
                         Guarantee.SHORT,
                         MembershipChange::remove),
-                new Fault(
-                        "new-address",
-                        Targets.FOLLOWER,
-                        ClusterRequirements.PLAIN,
-                        Guarantee.SHORT,
-                        MembershipChange::move));
+                new NewAddress());
+    }
+
+    private record NewAddress() implements Nemesis {
+        @Override
+        public String name() {
+            return "new-address";
+        }
+
+        @Override
+        public Guarantee guarantee() {
+            return Guarantee.SHORT;
+        }
+
+        @Override
+        public boolean changesCluster() {
+            return true;
+        }
+
+        @Override
+        public void inject(ProcessCluster cluster, RandomGenerator random, FaultLog faults) throws IOException, InterruptedException {
+            move(Targets.FOLLOWER.choose(cluster, random), cluster, random, faults);
+        }
     }
 
     /**

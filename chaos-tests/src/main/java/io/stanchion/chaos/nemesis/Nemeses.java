@@ -1,5 +1,8 @@
 package io.stanchion.chaos.nemesis;
 
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.Collections;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import java.util.ArrayList;
@@ -8,7 +11,8 @@ import java.util.Optional;
 
 /** All nemeses, the simple ones first. */
 public final class Nemeses {
-    private static final List<Nemesis> ALL = collect();
+    private static final Map<String, List<Nemesis>> FAMILIES = collect();
+    private static final List<Nemesis> ALL = FAMILIES.values().stream().flatMap(List::stream).toList();
 
     private Nemeses() {}
 
@@ -16,43 +20,36 @@ public final class Nemeses {
         return ALL;
     }
 
-    /** Those that run on a fault-tolerance group. */
-    public static List<Nemesis> ofFaultTolerance() {
-        return ALL.stream()
-                .filter(nemesis -> nemesis.requirements().parts().contains(ClusterRequirements.Part.SHARED_STORE))
-                .toList();
-    }
-
-    /** Those for clients behind a link to a real nats-server. */
-    public static List<Nemesis> ofLinks() {
-        return LinkFault.variants();
+    /** By a short description, in the order of {@link #all}. */
+    public static Map<String, List<Nemesis>> byFamily() {
+        return FAMILIES;
     }
 
     public static Optional<Nemesis> named(String name) {
         return ALL.stream().filter(nemesis -> nemesis.name().equals(name)).findFirst();
     }
 
-    private static List<Nemesis> collect() {
-        List<Nemesis> all = new ArrayList<>();
-        all.addAll(Kill.variants());
-        all.add(new RollingRestart());
-        all.addAll(Pause.variants());
-        all.addAll(Partition.variants());
-        all.addAll(PowerCut.variants());
-        all.addAll(DiskFull.variants());
-        all.addAll(LibcFault.variants());
-        all.addAll(OfflineCorruption.variants());
-        all.addAll(PartialRollback.variants());
-        all.addAll(LatentCorruption.variants());
-        all.addAll(TornWrite.variants());
-        all.addAll(LostData.variants());
-        all.add(new ForeignDirectory());
-        all.addAll(MembershipChange.variants());
-        all.addAll(LossyNetwork.variants());
-        all.add(new ReconnectStorm());
-        all.addAll(GcPause.variants());
-        all.addAll(ActiveServerFault.variants());
-        all.addAll(LinkFault.variants());
-        return List.copyOf(all);
+    private static Map<String, List<Nemesis>> collect() {
+        Map<String, List<Nemesis>> families = new LinkedHashMap<>();
+        families.put("killed nodes", Kill.variants());
+        families.put("rolling restart", List.of(new RollingRestart()));
+        families.put("frozen or starved nodes", Pause.variants());
+        families.put("partitions", Partition.variants());
+        families.put("power cuts", PowerCut.variants());
+        families.put("full disks", DiskFull.variants());
+        families.put("wrong clocks, failing or slow fsync", LibcFault.variants());
+        families.put("corrupt files at a start", OfflineCorruption.variants());
+        families.put("files that are rolled back", PartialRollback.variants());
+        families.put("corrupt files of a running node", LatentCorruption.variants());
+        families.put("torn writes", TornWrite.variants());
+        families.put("lost or old data directories", LostData.variants());
+        families.put("data of another node", List.of(new ForeignDirectory()));
+        families.put("membership changes", MembershipChange.variants());
+        families.put("lossy networks", LossyNetwork.variants());
+        families.put("reconnecting crowd", List.of(new ReconnectStorm()));
+        families.put("full garbage collections", GcPause.variants());
+        families.put("fault-tolerance groups", ActiveServerFault.variants());
+        families.put("clients behind a link", LinkFault.variants());
+        return Collections.unmodifiableMap(families);
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.nemesis;
 
+import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.Directories;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * is; then its disk is emptied, as an operator would do.
  */
 record OfflineCorruption(Part part, FileCorruption corruption) implements Nemesis {
+    private static final int ATTEMPTS_MAX = 1_000;
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
     /** Several scrubs. Damage to bytes that nobody reads is never noticed, so the wait may end without a result. */
@@ -100,19 +102,16 @@ record OfflineCorruption(Part part, FileCorruption corruption) implements Nemesi
         Path file;
         try {
             node.terminate(STOP_LIMIT); // a graceful stop also writes tables, so there is a file to corrupt
-            List<Path> files = part.filesOf(node);
+            List<Path> files = part.filesOf(node).stream()
+                    .filter(candidate -> candidate.toFile().length() > 0)
+                    .toList();
             if (files.isEmpty()) {
-                faults.record(node.id() + " has no such file yet: nothing done");
-                return;
+                throw new ClusterException(node.id() + " has no file of " + part);
             }
             file = files.get(random.nextInt(files.size()));
-            byte[] sound = Files.readAllBytes(file);
-            boolean done = corruption.tryApply(file, random);
-            mustBeSeen = part == Part.RAFT_SEGMENT
-                    && isClosedSegment(file)
-                    && !Arrays.equals(sound, Files.readAllBytes(file));
-            faults.record(
-                    node.id() + ": " + (done ? corruption.name().toLowerCase(Locale.ROOT) : "left empty") + " " + file);
+            corrupt(file, random);
+            mustBeSeen = part == Part.RAFT_SEGMENT && isClosedSegment(file);
+            faults.record(node.id() + ": " + corruption.name().toLowerCase(Locale.ROOT) + " " + file);
         } finally {
             node.kill();
             if (part == Part.IDENTITY) {
@@ -126,6 +125,17 @@ record OfflineCorruption(Part part, FileCorruption corruption) implements Nemesi
         } else if (part.isReadOnDemand()) { // the checks after the round read all of the database
             Await.tryUntil(SCRUB_LIMIT, () -> before.hasOneOf(LogMark.CORRUPTION_LINES) || !Files.exists(file));
         }
+    }
+
+    /** A zeroed chunk changes nothing if it hits padding. */
+    private void corrupt(Path file, RandomGenerator random) throws IOException {
+        byte[] sound = Files.readAllBytes(file);
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            if (corruption.tryApply(file, random) && !Arrays.equals(sound, Files.readAllBytes(file))) {
+                return;
+            }
+        }
+        throw new ClusterException(file + " has stayed as it was");
     }
 
     /**

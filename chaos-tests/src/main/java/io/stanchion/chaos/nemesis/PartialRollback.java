@@ -1,5 +1,7 @@
 package io.stanchion.chaos.nemesis;
 
+import io.stanchion.chaos.cluster.ClusterException;
+import java.nio.file.NoSuchFileException;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.OfflineCorruption.Part;
@@ -52,8 +54,7 @@ record PartialRollback(Part part) implements Nemesis {
             node.terminate(LIMIT);
             Map<Path, byte[]> present = read(node);
             if (isEqual(old, present)) {
-                faults.record(node.id() + " has what it had: nothing done");
-                return;
+                throw new ClusterException("the files of " + part + " have not changed at " + node.id());
             }
             for (Path file : present.keySet()) {
                 Files.delete(file);
@@ -92,7 +93,11 @@ record PartialRollback(Part part) implements Nemesis {
     private Map<Path, byte[]> read(NodeProcess node) throws IOException {
         Map<Path, byte[]> contents = new LinkedHashMap<>();
         for (Path file : part.filesOf(node)) {
-            contents.put(file, Files.readAllBytes(file));
+            try {
+                contents.put(file, Files.readAllBytes(file));
+            } catch (NoSuchFileException e) {
+                return read(node); // the running node has renamed or compacted it
+            }
         }
         return contents;
     }

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.nemesis;
 
+import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.cluster.NodeProcess;
@@ -34,10 +35,14 @@ final class TornWrite {
         try {
             faults.record("SIGKILL " + node.id());
             node.kill();
+            int tornBytes = 0;
             for (Path segment : Directories.find(node.dataDirectory().resolve("raft"), "log_inprogress_")) {
-                faults.record(node.id() + ": " + appendHalfAnEntry(segment, random)
-                        + " bytes of an entry at the end of " + segment.getFileName());
+                tornBytes += appendHalfAnEntry(segment, random);
             }
+            if (tornBytes == 0) {
+                throw new ClusterException(node.id() + " has no open log segment with an entry");
+            }
+            faults.record(node.id() + ": " + tornBytes + " bytes of an entry at the end of its log");
             FaultDuration.between(200, 2_000, random);
         } finally {
             node.start();

@@ -1,5 +1,7 @@
 package io.stanchion.chaos.profile;
 
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.ClusterVariant;
 import io.stanchion.chaos.cluster.Directories;
@@ -39,30 +41,23 @@ import picocli.CommandLine.Spec;
         name = "chaos",
         description = "Breaks a cluster of real processes on this machine under load, and checks what clients saw and"
                 + " what is on the disks.",
-        subcommands = ChaosSummary.class,
+        subcommands = ReportCommand.class,
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class Chaos implements Callable<Integer> {
-    private static final Logger log = LoggerFactory.getLogger(Chaos.class);
-    private static final int NOT_TRIED = 2;
+    static final int NOT_TRIED = 2;
 
     /** What to run. */
     enum Profile {
         /** The fixed rounds of {@link RoundMatrix#GATE}. Tolerates a busy machine. */
         CI,
-        /** One round of each nemesis. */
-        SOAK,
-        /** All nemeses, repeatedly, until the time is over. Continues an earlier run in the same directory. */
-        LONG,
-        /** One round of each nemesis for a fault-tolerance group. */
-        FT,
-        /** One round of each nemesis for clients behind a link. */
-        LINKS,
-        /** One round of one nemesis. */
+        /** All faults, or those whose names begin with one of the arguments. */
+        ALL,
+        /** One round with the named faults. */
         ONE;
 
         Duration pauseMax() {
-            return Duration.ofSeconds(this == CI ? 20 : 10);
+            return RoundSettings.PAUSE_MAX.multipliedBy(this == CI ? 2 : 1);
         }
     }
 
@@ -76,8 +71,11 @@ public final class Chaos implements Callable<Integer> {
             description = "One of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private Profile profile = Profile.CI;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NEMESIS", description = "For profile one.")
-    private String nemesisName = "";
+    @Parameters(
+            index = "1..*",
+            paramLabel = "FAULT",
+            description = "For profile one: the faults of the round. For profile all: beginnings of names.")
+    private List<String> names = List.of();
 
     @Option(
             names = "--seed",
@@ -88,8 +86,7 @@ public final class Chaos implements Callable<Integer> {
     @Option(
             names = "--time",
             paramLabel = "S",
-            description =
-                    "Seconds of each round (soak and links: 6, ft and one: 20), or of the whole run (long: 7200).")
+            description = "Repeats each fault for this many seconds (default: once).")
     private long seconds;
 
     @Option(names = "--tls", description = "For profile one: mutual TLS between the nodes.")
@@ -99,139 +96,96 @@ public final class Chaos implements Callable<Integer> {
     private JvmProfile jvm = JvmProfile.SMALL;
 
     @Option(names = "--rate", paramLabel = "N", description = "Publishes per second (default: ${DEFAULT-VALUE}).")
-    private int rate = 300;
+    private int rate = RoundSettings.PER_SECOND;
 
     @Option(
             names = "--ready-timeout",
             paramLabel = "S",
             description = "How many seconds a node may take to be ready (default: ${DEFAULT-VALUE}).")
-    private long timeoutSeconds = 120;
+    private long timeoutSeconds = RoundSettings.READY_MAX.toSeconds();
 
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Where the report goes, and what belongs to failures.")
+            description = "Where histories and logs go (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("chaos-report");
 
-    private final List<Verdict> failures = new ArrayList<>();
+    private final AtomicBoolean failed = new AtomicBoolean();
 
     @Override
     public Integer call() throws InterruptedException {
-        PrintWriter out = commandLine().getOut();
+        List<RoundPlan> plans;
         try {
-            RoundTable roundTable = profile == Profile.LONG ? RoundTable.open(directory) : RoundTable.begin(directory);
-            play(rounds(roundTable).iterator(), roundTable, out);
-            Report report = reportOf(roundTable);
-            Files.write(directory.resolve("report.md"), report.lines());
-            report.lines().forEach(out::println);
-            out.flush();
-            return report.passed() ? 0 : 1;
-        } catch (ClusterException | IOException e) {
-            commandLine().getErr().println("stanchion chaos: " + e.getMessage());
-            return NOT_TRIED;
-        } catch (ExecutionException e) {
-            log.error("a round could not be run", e.getCause());
-            return NOT_TRIED;
+            plans = Rounds.possible(
+                    plans(), skipped -> print(List.of(skipped.name() + " skipped: " + skipped.summary())));
+        } catch (IllegalArgumentException e) {
+            return refuse(String.valueOf(e.getMessage()));
         }
+        if (plans.isEmpty()) {
+            return refuse("this machine can inject none of these faults");
+        }
+        Rounds.play(plans.stream().map(this::settingsOf).toList(), this::onVerdict);
+        print(List.of(failed.get() ? "FAILED" : "nothing found"));
+        return failed.get() ? 1 : 0;
     }
 
-    private Stream<RoundPlan> rounds(RoundTable roundTable) throws IOException {
-        List<Nemesis> able = new ArrayList<>(RoundMatrix.order(able(roundTable), seed));
-        able.sort(Comparator.comparingLong(nemesis -> roundTable.roundsOf(nemesis.name()))); // stable: the order stays
+    private List<RoundPlan> plans() {
+        Duration time = Duration.ofSeconds(seconds);
         return switch (profile) {
-            case CI -> RoundMatrix.GATE.stream().filter(round -> able.contains(round.nemesis()));
-            case SOAK, LINKS -> RoundMatrix.cycle(able, seed, timeOr(6)).limit(able.size());
-            case FT -> RoundMatrix.cycle(able, seed, timeOr(20)).limit(able.size());
-            case LONG -> {
-                long end = System.nanoTime() + timeOr(7200).toNanos();
-                yield RoundMatrix.cycle(able, seed, Duration.ofSeconds(40))
-                        .takeWhile(round -> System.nanoTime() - end < 0);
-            }
-            case ONE -> Stream.of(new RoundPlan(able.get(0), seed, timeOr(20), new ClusterVariant(tls, jvm)));
+            case CI -> RoundMatrix.GATE;
+            case ALL -> RoundMatrix.rounds(matching(), seed, time);
+            case ONE -> List.of(new RoundPlan(named(), seed, time, new ClusterVariant(tls, jvm)));
         };
     }
 
-    private Duration timeOr(long defaultSeconds) {
-        return Duration.ofSeconds(seconds > 0 ? seconds : defaultSeconds);
-    }
-
-    /** One round is under load at a time. The next one starts during its final phase, which is mostly waiting for client timeouts. */
-    private void play(Iterator<RoundPlan> rounds, RoundTable roundTable, PrintWriter out)
-            throws IOException, InterruptedException, ExecutionException {
-        Queue<Future<Verdict>> running = new ArrayDeque<>();
-        while (rounds.hasNext()) {
-            Round round = newRound(rounds.next());
-            FutureTask<Verdict> verdict = new FutureTask<>(round::execute);
-            running.add(verdict);
-            new Thread(verdict, "round").start();
-            round.awaitEndOfLoad();
-            while (!running.isEmpty() && running.element().isDone()) {
-                record(running.remove().get(), roundTable, out);
-            }
+    private List<Nemesis> matching() {
+        List<Nemesis> matching = Nemeses.all().stream()
+                .filter(nemesis -> names.isEmpty() || names.stream().anyMatch(nemesis.name()::startsWith))
+                .toList();
+        if (matching.isEmpty()) {
+            throw unknown(names.get(0));
         }
-        for (Future<Verdict> verdict : running) {
-            record(verdict.get(), roundTable, out);
+        return matching;
+    }
+
+    private List<Nemesis> named() {
+        if (names.isEmpty()) {
+            throw unknown("");
+        }
+        return names.stream()
+                .map(name -> Nemeses.named(name).orElseThrow(() -> unknown(name)))
+                .toList();
+    }
+
+    private static IllegalArgumentException unknown(String name) {
+        return new IllegalArgumentException("there is no fault \"" + name + "\", only "
+                + Nemeses.all().stream().map(Nemesis::name).toList());
+    }
+
+    private RoundSettings settingsOf(RoundPlan plan) {
+        return new RoundSettings(
+                plan, rate, profile.pauseMax(), Duration.ofSeconds(timeoutSeconds), Map.of(), directory);
+    }
+
+    private void onVerdict(Verdict verdict) {
+        print(verdict.lines());
+        if (!verdict.findings().isEmpty()) {
+            failed.set(true);
+        }
+        if (profile != Profile.ONE) {
+            verdict.deleteFilesIfPassed();
         }
     }
 
-    private Round newRound(RoundPlan plan) throws IOException {
-        Path roundDirectory =
-                directory.resolve(plan.nemesis().name() + "-" + plan.seed()).toAbsolutePath();
-        clear(roundDirectory);
-        Files.createDirectories(roundDirectory);
-        return new Round(
-                new RoundSettings(plan, rate, profile.pauseMax(), Duration.ofSeconds(timeoutSeconds), roundDirectory));
-    }
-
-    private void record(Verdict verdict, RoundTable roundTable, PrintWriter out) throws IOException {
-        RoundTotals roundTotals = verdict.totals();
-        roundTable.add(roundTotals);
-        out.println(verdict.settings().plan() + ": " + roundTotals.findings().size() + " findings in "
-                + roundTotals.seconds() + " s");
+    private synchronized void print(List<String> lines) {
+        PrintWriter out = commandLine().getOut();
+        lines.forEach(out::println);
         out.flush();
-        if (!verdict.passed()) {
-            failures.add(verdict);
-        } else if (profile != Profile.ONE) {
-            clear(verdict.settings().directory());
-        }
-        // After each round, so that an interrupted run leaves its findings.
-        Files.write(directory.resolve("report.md"), reportOf(roundTable).interimLines());
     }
 
-    private Report reportOf(RoundTable roundTable) {
-        return new Report(roundTable.totals(), roundTable.skipped(), failures);
-    }
-
-    private static void clear(Path roundDirectory) throws IOException {
-        if (Files.exists(roundDirectory)) {
-            Directories.delete(roundDirectory);
-        }
-    }
-
-    private List<Nemesis> able(RoundTable roundTable) throws IOException {
-        List<Nemesis> wanted = switch (profile) {
-            case CI -> RoundMatrix.GATE.stream().map(RoundPlan::nemesis).toList();
-            case SOAK, LONG -> Nemeses.all();
-            case FT -> Nemeses.ofFaultTolerance();
-            case LINKS -> Nemeses.ofLinks();
-            case ONE ->
-                List.of(Nemeses.named(nemesisName)
-                        .orElseThrow(() -> new ClusterException("there is no nemesis \"" + nemesisName + "\", only "
-                                + Nemeses.all().stream().map(Nemesis::name).toList())));
-        };
-        List<Nemesis> able = new ArrayList<>();
-        for (Nemesis nemesis : wanted) {
-            Optional<String> obstacle = nemesis.skipReason();
-            if (obstacle.isPresent()) {
-                roundTable.skip(nemesis.name(), obstacle.get());
-            } else {
-                able.add(nemesis);
-            }
-        }
-        if (able.isEmpty()) {
-            throw new ClusterException("this machine can do none of it: " + roundTable.skipped());
-        }
-        return able;
+    private int refuse(String reason) {
+        commandLine().getErr().println("stanchion chaos: " + reason);
+        return NOT_TRIED;
     }
 
     private CommandLine commandLine() {

@@ -1,5 +1,8 @@
 package io.stanchion.chaos.profile;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.stanchion.chaos.cluster.Directories;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -36,8 +39,9 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** One kind of fault on a cluster of its own: start, load, fault injections, quiescence, checks. */
+/** One cluster and one history: start, load, one fault after the other, quiescence, checks. */
 final class Round {
+    private static final Logger log = LoggerFactory.getLogger(Round.class);
     private static final Duration REST_LIMIT = Duration.ofSeconds(60);
 
     /** Behind a link there is no prefetch. On a busy machine, a subscriber with a window of one then falls far behind. */
@@ -45,38 +49,54 @@ final class Round {
 
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(2);
-    private static final Duration NO_TIME = Duration.ZERO;
 
-    private final Nemesis nemesis;
+    private final RoundPlan plan;
     private final RoundSettings settings;
     private final ClusterRequirements requirements;
     private final List<ClientProcess> clients = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
     private final List<ReplicaStatus> replicas = new ArrayList<>();
-    private final long beginNanos = System.nanoTime();
+    private final List<String> times = new ArrayList<>();
     private final CountDownLatch loadEnded = new CountDownLatch(1);
+    private long phaseNanos = System.nanoTime();
     private long askedMillis;
     private long doneMillis;
 
     Round(RoundSettings settings) {
-        this.nemesis = settings.plan().nemesis();
+        this.plan = settings.plan();
         this.settings = settings;
-        this.requirements = nemesis.requirements().andJetStreamIfPossible();
+        this.requirements = plan.requirements().andJetStreamIfPossible();
     }
 
     /** Leaves the histories in the directory of the settings, and the logs of the nodes beside them. */
-    Verdict execute() throws IOException, InterruptedException {
+    Verdict execute() throws InterruptedException {
+        try {
+            Directories.tryDelete(settings.directory());
+            Files.createDirectories(settings.directory());
+            return runCheckers(runCluster());
+        } catch (IOException | RuntimeException e) {
+            log.error("the round {} could not be run", plan, e);
+            findings.add(new Finding(RoundFailure.CLUSTER, "the round could not be run: " + e, List.of()));
+            return Verdict.of(settings, History.of(List.of()), findings, false, String.join(", ", times));
+        } finally {
+            loadEnded.countDown();
+        }
+    }
+
+    /** Returns what the nodes have stored; nothing if the round has ended early. */
+    private List<NodeStore> runCluster() throws IOException, InterruptedException {
         try (HistoryWriter history =
                         new HistoryWriter(settings.directory().resolve("controller" + History.SUFFIX), "controller");
                 ProcessCluster cluster = ProcessCluster.startFor(
                         requirements.andSettings(
-                                Limits.OF_WORKLOAD.toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
-                        settings.plan().variant())) {
+                                limits().toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
+                        plan.variant(), settings.environment())) {
+            endPhase("nodes");
             try {
-                injectUnderLoad(cluster, history);
-                comeToRest(cluster);
-                if (cluster.isLinked()) {
+                if (injectUnderLoad(cluster, history)) {
+                    comeToRest(cluster);
                     weighHeaps(cluster, history);
+                    endPhase("rest");
                 }
             } catch (ClusterException e) {
                 findings.add(RoundFailure.finding(e));
@@ -93,10 +113,20 @@ final class Round {
                             cluster.linked().server().log());
                 }
             }
-            return runCheckers(findings.isEmpty() ? readStores(cluster) : List.of());
-        } finally {
-            loadEnded.countDown();
+            return findings.isEmpty() ? tryReadStores(cluster) : List.of();
         }
+    }
+
+    private void endPhase(String name) {
+        long now = System.nanoTime();
+        times.add(name + " " + Math.round((now - phaseNanos) / 1e9) + " s");
+        phaseNanos = now;
+    }
+
+    /** The limit grows with the round. Otherwise the messages of its first faults would be trimmed before the checkers read the disks. */
+    private Limits limits() {
+        Limits limits = Limits.OF_WORKLOAD;
+        return new Limits(limits.messagesMax() * (plan.nemeses().size() + 1) / 2, limits.bytesMax(), limits.ageMax());
     }
 
     private boolean hasJetStream() {
@@ -105,7 +135,7 @@ final class Round {
 
     /** As few as possible, so that a delivery that is counted wrongly shows. But their ack waits must outlast a stalled connection. */
     private int deliveriesMax() {
-        return nemesis.stallsClients() ? 8 : 2;
+        return plan.nemeses().stream().anyMatch(Nemesis::stallsClients) ? 8 : 2;
     }
 
     /** Blocks until the clients were told to stop publishing, or the round has failed. Any thread. */
@@ -113,24 +143,82 @@ final class Round {
         loadEnded.await();
     }
 
-    private void injectUnderLoad(ProcessCluster cluster, HistoryWriter history)
+    /** Returns false if a fault has ended the round. */
+    private boolean injectUnderLoad(ProcessCluster cluster, HistoryWriter history)
             throws IOException, InterruptedException {
-        Random random = new Random(settings.plan().seed());
+        Random random = new Random(plan.seed());
         startClients(cluster, random);
+        endPhase("clients");
         pass(BETWEEN_FAULTS);
         sample(cluster, history);
         weighHeapsUnderLoad(cluster, history);
-        long end = System.nanoTime() + settings.plan().time().toNanos();
+        endPhase("warm-up");
+        for (int i = 0; i < plan.nemeses().size(); i++) {
+            Nemesis nemesis = plan.nemeses().get(i);
+            note(history, FaultLog.NEXT + nemesis.name());
+            try {
+                long comparedIndex = inject(nemesis, cluster, random, history);
+                if (i + 1 < plan.nemeses().size()) {
+                    awaitHealed(cluster, comparedIndex);
+                }
+            } catch (ClusterException e) {
+                Finding failure = RoundFailure.finding(e);
+                Event end = note(history, "the round ends early");
+                findings.add(new Finding(failure.checker(), failure.what(), List.of(end)));
+                return false;
+            }
+        }
+        endPhase("faults");
+        return true;
+    }
+
+    /** Returns the last log index at which replicas had been compared when all nodes were ready again. */
+    private long inject(Nemesis nemesis, ProcessCluster cluster, Random random, HistoryWriter history)
+            throws InterruptedException {
+        long end = System.nanoTime() + plan.time().toNanos();
+        long comparedIndex;
         do {
-            sample(cluster, history);
             RoundFailure.injectFault(
                     nemesis.name(), () -> nemesis.inject(cluster, random, what -> note(history, what)));
             cluster.awaitReady(settings.readyMax());
             note(history, FaultLog.HEALED);
+            comparedIndex = cluster.nodes().stream()
+                    .mapToLong(node -> node.monitor().equalIndex())
+                    .max()
+                    .orElse(0);
             pass(BETWEEN_FAULTS);
+            sample(cluster, history);
         } while (System.nanoTime() - end < 0);
-        sample(cluster, history);
-        weighHeapsUnderLoad(cluster, history);
+        return comparedIndex;
+    }
+
+    /**
+     * Prepares for the next fault. That fault may rebuild a replica and so destroy the evidence of this one, so the replicas are compared now.
+     * Clients return to their first nodes, or they would gather on one node and miss the faults of the others.
+     */
+    private void awaitHealed(ProcessCluster cluster, long comparedIndex) throws IOException, InterruptedException {
+        if (!cluster.hasSharedStore()) {
+            cluster.nodes().forEach(node -> requireEqualAfter(comparedIndex, node));
+        }
+        cluster.awaitReady(settings.readyMax());
+        for (ClientProcess client : clients) {
+            if (cluster.hasSharedStore() || cluster.isLinked()) {
+                client.requestPublish(); // only one server accepts clients
+            } else {
+                client.requestReturn();
+            }
+        }
+        for (ClientProcess client : clients) {
+            client.awaitAnswer("published", settings.readyMax());
+        }
+    }
+
+    private void requireEqualAfter(long index, NodeProcess node) {
+        boolean isEqual = Await.tryUntil(settings.readyMax(), () -> node.monitor().equalIndex() > index);
+        ReplicaStatus status = statementOf(node);
+        if (!isEqual || status.mismatches() > 0) {
+            throw new NodeException("node " + node.id() + " was not found equal to the others after the fault: " + status);
+        }
     }
 
     private void startClients(ProcessCluster cluster, Random random) throws IOException, InterruptedException {
@@ -179,7 +267,7 @@ final class Round {
             awaitEqualCounts(cluster);
             readReplicaStatuses(cluster);
         }
-        clients.get(new Random(settings.plan().seed()).nextInt(clients.size())).kill();
+        clients.get(new Random(plan.seed()).nextInt(clients.size())).kill();
     }
 
     private void awaitEqualCounts(ProcessCluster cluster) {
@@ -223,6 +311,17 @@ final class Round {
                         said.path("mismatches").asLong());
     }
 
+    private List<NodeStore> tryReadStores(ProcessCluster cluster) throws IOException {
+        try {
+            return readStores(cluster);
+        } catch (ClusterException e) {
+            findings.add(RoundFailure.finding(e));
+            return List.of();
+        } finally {
+            endPhase("stop");
+        }
+    }
+
     private List<NodeStore> readStores(ProcessCluster cluster) throws IOException {
         List<NodeStore> stores = new ArrayList<>();
         List<NodeProcess> standbys = cluster.hasSharedStore()
@@ -255,15 +354,16 @@ final class Round {
                 History.read(settings.directory()),
                 stores,
                 replicas,
-                new StopTimes(askedMillis, doneMillis, !nemesis.movesClocks()),
-                nemesis.guarantee(),
-                Limits.OF_WORKLOAD,
+                new StopTimes(askedMillis, doneMillis, plan.nemeses().stream().noneMatch(Nemesis::movesClocks)),
+                plan.guarantee(),
+                limits(),
                 settings.pauseMax());
         findings.addAll(Checkers.check(input));
         if (hasJetStream()) {
             findings.addAll(JetStreamCheckers.check(input));
         }
-        return Verdict.of(settings, input, findings, (System.nanoTime() - beginNanos) / 1_000_000_000);
+        endPhase("checks");
+        return Verdict.of(settings, input.history(), findings, !stores.isEmpty(), String.join(", ", times));
     }
 
     private void keepLog(NodeProcess node) throws IOException {
@@ -297,14 +397,14 @@ final class Round {
         }
     }
 
-    private static void note(HistoryWriter history, String fault) {
-        history.append(history.event(Phase.INFO, Action.FAULT, 0).withNote(fault));
+    private static Event note(HistoryWriter history, String fault) {
+        Event event = history.event(Phase.INFO, Action.FAULT, 0).withNote(fault);
+        history.append(event);
+        return event;
     }
 
     /** Lets the clients run for a while; there is no event to wait for. */
     private static void pass(Duration time) {
-        if (time.compareTo(NO_TIME) > 0) {
-            Await.tryUntil(time, () -> false);
-        }
+        Await.tryUntil(time, () -> false);
     }
 }

@@ -62,6 +62,10 @@ final class ChaosClient implements AutoCloseable {
         }
     }
 
+    Connection nats() {
+        return Objects.requireNonNull(nats);
+    }
+
     StreamingConnection streaming() {
         return Objects.requireNonNull(streaming);
     }

@@ -1,5 +1,7 @@
 package io.stanchion.chaos.workload;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
@@ -25,7 +27,8 @@ final class ChaosPublisher {
     private final HistoryWriter history;
     private final Random random;
     private final AtomicInteger unanswered = new AtomicInteger();
-    private long counter;
+    private final AtomicLong lastAcknowledged = new AtomicLong();
+    private final AtomicLong counter = new AtomicLong();
 
     ChaosPublisher(int writer, String channel, HistoryWriter history, long seed) {
         this.writer = writer;
@@ -36,7 +39,7 @@ final class ChaosPublisher {
 
     /** Publishes the next message, without waiting for its acknowledgement. */
     void publish(StreamingConnection connection) throws InterruptedException {
-        long number = ++counter;
+        long number = counter.incrementAndGet();
         long operation = history.nextOperation();
         unanswered.incrementAndGet();
         history.append(event(Phase.INVOKE, operation, number));
@@ -57,6 +60,7 @@ final class ChaosPublisher {
     private void settle(long operation, long number, @Nullable Exception problem) {
         if (problem == null) {
             history.append(event(Phase.OK, operation, number));
+            lastAcknowledged.accumulateAndGet(number, Math::max);
         } else {
             String said = String.valueOf(problem.getMessage());
             history.append(event(isRefusal(problem, said) ? Phase.FAIL : Phase.INFO, operation, number)
@@ -70,6 +74,17 @@ final class ChaosPublisher {
      */
     private static boolean isRefusal(Exception problem, String said) {
         return problem instanceof IOException && !said.contains("timeout") && !said.contains("connection");
+    }
+
+    /** Earlier publishes may be lost, but none is still on its way, because they keep their order. */
+    boolean isLastAcknowledged() {
+        return lastAcknowledged.get() == counter.get();
+    }
+
+    /** Returns a condition that holds once a publish from now on was acknowledged. */
+    BooleanSupplier nextAcknowledgement() {
+        long last = counter.get();
+        return () -> lastAcknowledged.get() > last;
     }
 
     boolean isSettled() {

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.workload;
 
+import io.nats.client.Connection;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.History;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client process with permanent subscribers, writers, a transient subscriber, a client with short sessions, and the
- * {@link JetStreamWorkload}. Reads the commands {@code stop} (publishing), {@code drain} and {@code quit} from standard input, and answers
- * {@code ready}, {@code stopped} and {@code drained}. Exits with its parent, at the end of the input.
+ * {@link JetStreamWorkload}. Reads the commands of {@link ClientProcess} from standard input, and answers on standard output.
+ * Exits with its parent, at the end of the input.
  */
 public final class ClientMain {
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(40);
@@ -100,6 +101,16 @@ public final class ClientMain {
                 System.out.println("drained");
                 continue;
             }
+            if (order.equals("return")) {
+                returnToFirstServer();
+                if (jetStream.isPresent()) {
+                    jetStream.get().returnToFirstServer();
+                }
+            }
+            if (!order.equals("stop")) {
+                System.out.println(tryAwaitAcknowledgement() ? "published" : "no publish was acknowledged");
+                continue;
+            }
             omits.set(false);
             stopped.set(true);
             publishing.join();
@@ -110,6 +121,22 @@ public final class ClientMain {
                             && publishers.stream().allMatch(ChaosPublisher::isSettled)
                             && (misbehavingClient == null || misbehavingClient.isSettled()));
             System.out.println("stopped");
+        }
+    }
+
+    private boolean tryAwaitAcknowledgement() {
+        return Await.tryUntil(SETTLE_LIMIT, publishers.get(0).nextAcknowledgement());
+    }
+
+    /** Holds the publishing thread meanwhile, so that the reconnect loses no request. */
+    private void returnToFirstServer() throws IOException, InterruptedException {
+        String first = plan.urls().get(0);
+        synchronized (publishers) {
+            Connection nats = Objects.requireNonNull(client).nats();
+            if (!lost.get() && !first.equals(nats.getConnectedUrl())) {
+                Await.tryUntil(plan.timeout(), () -> publishers.stream().allMatch(ChaosPublisher::isLastAcknowledged));
+                Connections.moveTo(first, nats, plan.timeout());
+            }
         }
     }
 
@@ -145,7 +172,9 @@ public final class ClientMain {
         long due = System.nanoTime();
         for (int round = 0; !stopped.get(); round++) {
             try {
-                publishOne(round);
+                synchronized (publishers) {
+                    publishOne(round);
+                }
             } catch (InterruptedException e) {
                 lost.set(true); // only the library interrupts, after a timeout
             }

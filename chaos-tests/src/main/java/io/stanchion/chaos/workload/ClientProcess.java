@@ -72,6 +72,16 @@ public final class ClientProcess implements AutoCloseable {
         }
     }
 
+    /** The answer is {@code published}, once a new publish was acknowledged. */
+    public void requestPublish() throws IOException {
+        send("publish");
+    }
+
+    /** As {@link #requestPublish}, but first the client reconnects to its preferred server, if it is at another one. */
+    public void requestReturn() throws IOException {
+        send("return");
+    }
+
     /** The writers finish, and subscribers acknowledge everything from now on. The answer is {@code stopped}. */
     public void requestStop() throws IOException {
         send("stop");

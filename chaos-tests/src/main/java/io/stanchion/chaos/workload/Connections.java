@@ -1,5 +1,6 @@
 package io.stanchion.chaos.workload;
 
+import io.stanchion.chaos.cluster.Await;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.Consumer;
@@ -43,6 +44,16 @@ public final class Connections {
                 .pingInterval(Duration.ofSeconds(2))
                 .connectionListener(new QuietListener())
                 .errorListener(new QuietListener());
+    }
+
+    /** Reconnects until the connection is at this server, or until the time is over. Requests in flight are lost. */
+    public static void moveTo(String url, Connection connection, Duration limit) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (Await.tryUntil(limit, () -> connection.getStatus() == Connection.Status.CONNECTED)
+                && !url.equals(connection.getConnectedUrl())
+                && System.nanoTime() - deadline < 0) {
+            connection.forceReconnect();
+        }
     }
 
     /** Logs at debug level only, because these workloads expect to lose servers. */

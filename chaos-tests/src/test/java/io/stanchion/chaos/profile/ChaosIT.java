@@ -3,15 +3,8 @@ package io.stanchion.chaos.profile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.chaos.cluster.Installation;
-import io.stanchion.chaos.nemesis.Nemeses;
-import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.testkit.ChildProcess;
-import io.stanchion.testkit.Seeds;
-import io.stanchion.testkit.Soak;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -19,41 +12,28 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs {@code stanchion chaos}. The reports are in {@code target/chaos-report}. */
-@Timeout(value = ChaosIT.SOAK_MINUTES + 1, unit = TimeUnit.MINUTES)
+/** Runs {@code stanchion chaos ci}. Rounds with findings leave their histories in {@code target/chaos-report}. */
 class ChaosIT {
-    static final int SOAK_MINUTES = 180;
-
-    @TestFactory
-    Stream<DynamicTest> shouldFindNothingInTheFixedRounds() throws Exception {
-        RoundTable roundTable = run(Duration.ofMinutes(20), "ci");
-        return outcomes(roundTable, RoundMatrix.GATE.stream().map(RoundPlan::nemesis));
-    }
-
-    @Soak
-    @TestFactory
-    Stream<DynamicTest> shouldFindNothingUnderAnyFault() throws Exception {
-        RoundTable roundTable = run(Duration.ofMinutes(SOAK_MINUTES), "soak", "--seed", Long.toString(Seeds.fresh()));
-        return outcomes(roundTable, Nemeses.all().stream());
-    }
-
-    private static RoundTable run(Duration timeout, String profile, String... options) throws Exception {
-        Path report = Path.of("target", "chaos-report", profile);
-        ProcessBuilder command =
-                new ProcessBuilder(Installation.launcher().toString(), "chaos", profile, "--report", report.toString());
-        command.command().addAll(List.of(options));
-        try (ChildProcess chaos = new ChildProcess(command)) {
-            chaos.awaitExit(0, timeout);
-        }
-        return RoundTable.open(report);
-    }
+    private static final int LIMIT_MINUTES = 15;
 
     /** The run leaves out the faults that this machine cannot inject. They are reported as skipped tests. */
-    private static Stream<DynamicTest> outcomes(RoundTable roundTable, Stream<Nemesis> nemeses) {
-        return nemeses.map(Nemesis::name)
-                .map(name -> DynamicTest.dynamicTest(name, () -> {
-                    Optional.ofNullable(roundTable.skipped().get(name)).ifPresent(Assumptions::abort);
-                    assertThat(roundTable.roundsOf(name)).isPositive();
+    @TestFactory
+    @Timeout(value = LIMIT_MINUTES + 1, unit = TimeUnit.MINUTES)
+    Stream<DynamicTest> shouldFindNothingInTheFixedRounds() throws Exception {
+        String output;
+        try (ChildProcess chaos = new ChildProcess(new ProcessBuilder(
+                Installation.launcher().toString(), "chaos", "ci", "--report", "target/chaos-report/ci"))) {
+            output = chaos.awaitExit(0, Duration.ofMinutes(LIMIT_MINUTES));
+        }
+        System.out.print(output);
+        return RoundMatrix.GATE.stream()
+                .flatMap(round -> round.names().stream())
+                .map(fault -> DynamicTest.dynamicTest(fault, () -> {
+                    String skipped = fault + " skipped: ";
+                    output.lines()
+                            .filter(line -> line.startsWith(skipped))
+                            .forEach(line -> Assumptions.abort(line.substring(skipped.length())));
+                    assertThat(output).contains(" " + fault + " passed");
                 }));
     }
 }

@@ -1,59 +1,77 @@
 package io.stanchion.chaos.profile;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.chaos.cluster.ClusterVariant;
 import io.stanchion.chaos.nemesis.Nemeses;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RoundMatrixTest {
-    private static final int SHORT_RUN = 6;
-    private static final int RUNS = 200;
-
     @Test
-    void shouldHaveEachFaultOnceInAnOrderThatTheSeedDecides() {
-        List<Nemesis> order = RoundMatrix.order(Nemeses.all(), 7);
-
-        assertThat(order).containsExactlyInAnyOrderElementsOf(Nemeses.all());
-        assertThat(RoundMatrix.order(Nemeses.all(), 7)).isEqualTo(order);
-        assertThat(RoundMatrix.order(Nemeses.all(), 8)).isNotEqualTo(order);
+    void shouldHaveEachFaultInOneRoundUnderItsOwnGuaranteeAndRequirements() {
+        assertThat(rounds(7)).flatExtracting(RoundPlan::nemeses).containsExactlyInAnyOrderElementsOf(Nemeses.all());
+        for (RoundPlan round : rounds(7)) {
+            assertThat(round.nemeses()).hasSizeLessThanOrEqualTo(RoundMatrix.FAULTS_PER_ROUND_MAX);
+            assertThat(round.nemeses()).extracting(Nemesis::guarantee).containsOnly(round.guarantee());
+            assertThat(round.nemeses()).extracting(Nemesis::requirements).containsOnly(round.requirements());
+        }
     }
 
     @Test
-    void shouldMeetAnotherFamilyInEachRoundOfAShortRun() {
-        LongStream.range(0, RUNS)
-                .forEach(seed -> assertThat(firstOf(seed))
-                        .extracting(nemesis ->
-                                nemesis.name().substring(0, nemesis.name().indexOf('-')))
-                        .doesNotHaveDuplicates());
+    void shouldLetTheSeedDecideTheOrderButNotWhichFaultsShareARound() {
+        assertThat(rounds(7)).isEqualTo(rounds(7));
+        assertThat(rounds(8).stream().map(RoundPlan::names).toList())
+                .isNotEqualTo(rounds(7).stream().map(RoundPlan::names).toList());
+        assertThat(groups(8)).isEqualTo(groups(7));
     }
 
     @Test
-    void shouldMeetEveryFaultInSomeShortRun() {
-        Set<String> met = LongStream.range(0, RUNS)
-                .boxed()
-                .flatMap(seed -> firstOf(seed).stream())
-                .map(Nemesis::name)
-                .collect(Collectors.toSet());
+    void shouldRunARoundInEveryVariantWithinFourSeeds() {
+        assertThat(LongStream.range(0, 4).mapToObj(seed -> rounds(seed).get(0).variant())).doesNotHaveDuplicates();
+    }
 
-        assertThat(met).containsAll(Nemeses.all().stream().map(Nemesis::name).toList());
+    @ParameterizedTest
+    @CsvSource({
+        "kill-leader, kill-all",
+        "kill-leader, kill-minority-of-five",
+        "kill-leader, new-address",
+        "kill-all, ft-kill-active",
+        "clock-jump-leader, clock-jump-follower",
+        "partition-leader, partition-clients-from-leader",
+        "link-hub-node, link-spoke-node"
+    })
+    void shouldRefuseARoundThatWouldWeakenAFault(String one, String other) {
+        List<Nemesis> both =
+                Stream.of(one, other).map(name -> Nemeses.named(name).orElseThrow()).toList();
+
+        assertThatThrownBy(() -> new RoundPlan(both, 1, Duration.ZERO, ClusterVariant.PLAIN))
+                .hasMessageContaining("cannot share a round");
     }
 
     @Test
-    void shouldRunEachFaultInEveryVariantWithinFourCycles() {
-        List<Nemesis> kills = Nemeses.all().subList(0, 4);
-        assertThat(RoundMatrix.cycle(kills, 7, Duration.ZERO)
-                        .limit(16)
-                        .map(round -> List.of(round.nemesis(), round.variant())))
-                .doesNotHaveDuplicates();
+    void shouldNeedNoRootForTheRestOfARoundWithoutItsPartition() {
+        RoundPlan shared = RoundMatrix.GATE.get(RoundMatrix.GATE.size() - 1);
+        RoundPlan rest = shared.only(nemesis -> !nemesis.name().startsWith("partition-")).orElseThrow();
+
+        assertThat(shared.requirements().parts()).isNotEmpty();
+        assertThat(rest.requirements().parts()).isEmpty();
+        assertThat(rest.names()).contains("kill-leader");
     }
 
-    private static List<Nemesis> firstOf(long seed) {
-        return RoundMatrix.order(Nemeses.all(), seed).subList(0, SHORT_RUN);
+    private static List<RoundPlan> rounds(long seed) {
+        return RoundMatrix.rounds(Nemeses.all(), seed, Duration.ZERO);
+    }
+
+    private static List<Set<String>> groups(long seed) {
+        return rounds(seed).stream().map(round -> Set.copyOf(round.names())).toList();
     }
 }

@@ -3,6 +3,9 @@ package io.stanchion.chaos.nemesis.model;
 /** Records the actions of a nemesis. The implementation adds the time. */
 @FunctionalInterface
 public interface FaultLog {
+    /** The prefix of the note with which a round turns to its next fault. */
+    String NEXT = "next fault: ";
+
     /** The note in the history when a fault is healed. */
     String HEALED = "all nodes are ready";
 

@@ -28,6 +28,14 @@ public interface Nemesis {
         return false;
     }
 
+    /**
+     * Whether the cluster stays different after healing, so that the fault needs a round of its own. For example, the time of the log never goes
+     * back, so a jump into the future would hide the next clock fault.
+     */
+    default boolean changesCluster() {
+        return movesClocks();
+    }
+
     /** Whether client connections stall while they stay open. A node cannot tell that from a client that does not acknowledge. */
     default boolean stallsClients() {
         return requirements().parts().contains(ClusterRequirements.Part.LOSSY_LINKS);

@@ -212,6 +212,11 @@ public final class JetStreamWorkload {
         return Streams.KEYS.get(random.nextInt(Streams.KEYS.size()));
     }
 
+    /** Moves the main connection back to the preferred server. */
+    public void returnToFirstServer() throws IOException, InterruptedException {
+        Connections.moveTo(plan.urls().get(0), connection, plan.timeout());
+    }
+
     /**
      * Waits until the consumers of this process have all messages of the load. Call it after all processes have stopped. It keeps writing
      * meanwhile, because an ordered consumer notices a lost message only when the next one arrives.
