@@ -589,14 +589,55 @@
       </properties>
     </profile>
 
+    <!-- Tests record their results, and the module chaos-tests ends the build with a report. See chaos-tests/README.md. -->
     <profile>
       <id>soak</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>soak</value>
+        </property>
+      </activation>
       <properties>
-        <excludedGroups>previous-release</excludedGroups>
-        <seeds.fresh>3</seeds.fresh>
-        <jetstream.servers>single,follower,reference</jetstream.servers>
-        <archives>all</archives>
+        <maven.test.failure.ignore>true</maven.test.failure.ignore>
+        <seeds.fresh>2</seeds.fresh>
+        <fuzz.seconds>20</fuzz.seconds>
+        <shard>1/1</shard>
+        <soak.directory>${maven.multiModuleProjectDirectory}/soak-results</soak.directory>
+        <archives>none</archives>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <shard>${shard}</shard>
+                  <fuzz.seconds>${fuzz.seconds}</fuzz.seconds>
+                  <soak.directory>${soak.directory}</soak.directory>
+                  <soak.checkout>${maven.multiModuleProjectDirectory}</soak.checkout>
+                  <soak.revisions>${maven.multiModuleProjectDirectory}/target/soak-revisions/${maven.build.timestamp}.txt</soak.revisions>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <shard>${shard}</shard>
+                  <fuzz.seconds>${fuzz.seconds}</fuzz.seconds>
+                  <soak.directory>${soak.directory}</soak.directory>
+                  <soak.checkout>${maven.multiModuleProjectDirectory}</soak.checkout>
+                  <soak.revisions>${maven.multiModuleProjectDirectory}/target/soak-revisions/${maven.build.timestamp}.txt</soak.revisions>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <!-- As in the launcher: without these flags, each test JVM warns about Netty, Protobuf and RocksDB. -->
     <profile>

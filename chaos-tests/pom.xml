@@ -171,4 +171,45 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The soak ignores test failures. This step fails if a case has failed, also in an earlier run, or has no result. -->
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>soak</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>soak-report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${project.basedir}/../deploy/bin/stanchion" dir="${project.basedir}/.." failonerror="true" taskname="soak">
+                      <arg line="chaos report"/>
+                      <arg value="--records=${soak.directory}"/>
+                      <arg value="--shard=${shard}"/>
+                      <env key="STANCHION_JAVA" value="${java.home}/bin/java"/>
+                      <env key="STANCHION_BUILD" value="off"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

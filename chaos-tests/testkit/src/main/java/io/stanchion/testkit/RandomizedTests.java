@@ -12,7 +12,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,8 +24,8 @@ import org.junit.jupiter.api.TestFactory;
 final class RandomizedTests {
     private static final Pattern TEST_SOURCE = Pattern.compile("/src/test/java/(.*(Test|IT))\\.java$");
 
-    /** The tests of this module only have samples of randomized tests. */
-    private static final Set<String> IGNORED_DIRECTORIES = Set.of(".git", "target", "main", "testkit");
+    /** The tests of testkit only have samples of randomized tests. */
+    private static final List<String> IGNORED_DIRECTORIES = List.of(".git", "target", "soak-results", "src/main", "chaos-tests/testkit");
 
     private final Map<String, Style> styles = new TreeMap<>();
 
@@ -53,7 +52,7 @@ final class RandomizedTests {
             Files.walkFileTree(checkout, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                    return !directory.equals(checkout) && IGNORED_DIRECTORIES.contains(String.valueOf(directory.getFileName()))
+                    return !directory.equals(checkout) && IGNORED_DIRECTORIES.stream().anyMatch(directory::endsWith)
                             ? FileVisitResult.SKIP_SUBTREE
                             : FileVisitResult.CONTINUE;
                 }

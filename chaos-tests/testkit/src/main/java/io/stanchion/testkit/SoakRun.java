@@ -44,7 +44,7 @@ public final class SoakRun {
         }
         String revision = Revision.of(checkout());
         requireUnchanged(Path.of(System.getProperty("soak.revisions")), revision);
-        SoakRecords records = new SoakRecords(Path.of(System.getProperty("soak.directory"), revision));
+        SoakRecords records = new SoakRecords(checkout().resolve(System.getProperty("soak.directory")).resolve(revision));
         records.addMachine(describeMachine());
         return new SoakRun(records, Shard.parse(System.getProperty("shard")));
     }
