@@ -1,5 +1,8 @@
 package io.stanchion.chaos.checker;
 
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
@@ -8,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** While a majority is available, some request of a kind succeeds every few seconds. */
+/** While a majority is available, some request of a kind succeeds every few seconds. The time that a waiting client has lost in stalls does not count. */
 public final class AckPause implements Checker {
     private final String name;
     private final Action action;
@@ -40,29 +43,33 @@ public final class AckPause implements Checker {
         List<Event> publishes = input.history()
                 .select(event -> event.action() == action && event.phase() != Phase.INFO)
                 .toList();
-        Event since = null; // the first publish after the last acknowledgement: an idle publisher is not waiting
+        // The first request of each process after the last success: an idle client is not waiting.
+        Map<String, Event> waiting = new LinkedHashMap<>();
         for (Event event : publishes) {
             if (event.phase() == Phase.INVOKE) {
-                since = since == null ? event : since;
-            } else if (event.phase() == Phase.OK && since != null) {
-                checkPause(since, event, input, findings);
-                since = null;
+                waiting.putIfAbsent(event.process(), event);
+            } else if (event.phase() == Phase.OK) {
+                checkPause(waiting.values(), event, input, findings);
+                waiting.clear();
             }
         }
-        if (since != null) {
-            checkPause(
-                    since, input.history().events().get(input.history().events().size() - 1), input, findings);
-        }
+        input.history()
+                .select(event -> event.action() != Action.STALL)
+                .reduce((earlier, later) -> later)
+                .ifPresent(last -> checkPause(waiting.values(), last, input, findings));
         return findings;
     }
 
-    private void checkPause(Event since, Event until, CheckerInput input, List<Finding> findings) {
-        long pause = until.nanos() - since.nanos();
-        if (pause >= input.pauseMax().toNanos()) {
-            findings.add(new Finding(
-                    name(),
-                    String.format(Locale.ROOT, "no %s for %.1f s", success, pause / 1e9),
-                    List.of(since, until)));
+    private void checkPause(Collection<Event> waiting, Event until, CheckerInput input, List<Finding> findings) {
+        for (Event since : waiting) {
+            long pause = input.stalls().runningNanos(since.process(), since.nanos(), until.nanos());
+            if (pause >= input.pauseMax().toNanos()) {
+                findings.add(new Finding(
+                        name(),
+                        String.format(Locale.ROOT, "no %s for %.1f s", success, pause / 1e9),
+                        List.of(since, until)));
+                return;
+            }
         }
     }
 }

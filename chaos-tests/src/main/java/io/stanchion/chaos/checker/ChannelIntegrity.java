@@ -1,5 +1,8 @@
 package io.stanchion.chaos.checker;
 
+import io.stanchion.chaos.workload.BridgePlan;
+import io.stanchion.chaos.history.History;
+import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.NodeStore.StoredChannel;
@@ -27,6 +30,9 @@ public final class ChannelIntegrity implements Checker {
         List<Finding> findings = new ArrayList<>();
         for (NodeStore store : input.stores()) {
             store.channels().forEach((channel, stored) -> {
+                if (BridgePlan.isInViewedStream(channel)) {
+                    return; // it has gaps, and the limits of its stream
+                }
                 String where = "node " + store.node() + ", channel " + channel + ": ";
                 checkSequences(where, stored, findings);
                 checkLimits(where, channel, stored, input, findings);
@@ -77,11 +83,22 @@ public final class ChannelIntegrity implements Checker {
                     long age = input.stopTimes().asked()
                             - TimeUnit.NANOSECONDS.toMillis(
                                     stored.messages().get(0).timestamp());
-                    if (age - AGE_SLACK_MILLIS > max.toMillis()) {
+                    if (age - AGE_SLACK_MILLIS - stalledMillis(age - max.toMillis(), input) > max.toMillis()) {
                         findings.add(say(where + "it holds a message of " + age + " ms ago, and may hold those of "
                                 + max.toMillis()));
                     }
                 });
+    }
+
+    /** How much of this time before the stop of the nodes the controller has lost. The clients may have exited by then. */
+    private static long stalledMillis(long millis, CheckerInput input) {
+        return input.history()
+                .select(event -> event.action() != Action.STALL)
+                .findFirst()
+                .map(any -> any.nanos() + TimeUnit.MILLISECONDS.toNanos(input.stopTimes().asked() - any.wallMillis()))
+                .map(stop -> input.stalls().lostNanos(History.CONTROLLER, stop - TimeUnit.MILLISECONDS.toNanos(millis), stop))
+                .map(TimeUnit.NANOSECONDS::toMillis)
+                .orElse(0L);
     }
 
     /** Whether one more message of the usual size would exceed a limit, so that old messages may have been trimmed. */

@@ -18,8 +18,16 @@ import org.jspecify.annotations.Nullable;
  * lost. Requests in flight on a broken connection are exempt, because the library cannot know their outcome and the
  * protocol has no retry. Such a publish may also be refused because later publishes have overtaken it. Behind a link, the same
  * applies to requests that were sent during an outage.
+ *
+ * <p>A stall of the client explains a timeout if it has left the server less than the allowed pause. It also explains missed pings.
  */
 public final class ClientErrors implements Checker {
+    /** The streaming library gives up a session after three pings without an answer, one every 5 s. */
+    private static final long SESSION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    /** The ping interval and the connect timeout of the clients. */
+    private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     @Override
     public String name() {
         return "client-errors";
@@ -41,7 +49,7 @@ public final class ClientErrors implements Checker {
                 open.put(operation, event);
             } else {
                 Event invoked = event.operation() > 0 ? open.remove(operation) : null;
-                if (isError(event) && !wasLost(invoked, event, input.guarantee(), disconnects, outages)) {
+                if (isError(event) && !timedOutInStall(invoked, event, input) && !wasLost(invoked, event, input, disconnects, outages)) {
                     String how = event.action() + " ended in " + event.phase() + ": " + event.note();
                     findings.add(finding(how, invoked, event));
                 }
@@ -73,12 +81,29 @@ public final class ClientErrors implements Checker {
                 || (event.phase() == Phase.INFO && event.operation() > 0);
     }
 
+    private static boolean timedOutInStall(@Nullable Event invoked, Event ended, CheckerInput input) {
+        long pauseMaxNanos = input.pauseMax().toNanos();
+        if (ended.action() == Action.SESSION_LOST) {
+            long from = ended.nanos() - SESSION_TIMEOUT_NANOS;
+            return input.stalls().lostNanos(ended.process(), from, ended.nanos()) >= SESSION_TIMEOUT_NANOS / 3;
+        }
+        return invoked != null
+                && (ended.phase() == Phase.INFO || ended.note().contains("timeout"))
+                && ended.nanos() - invoked.nanos() >= pauseMaxNanos
+                && input.stalls().runningNanos(ended.process(), invoked.nanos(), ended.nanos()) < pauseMaxNanos;
+    }
+
+    /** Whether the client may have dropped its connection during an operation, because it had not read the answers to its pings. */
+    private static boolean mayHaveMissedPings(Event invoked, Event ended, CheckerInput input) {
+        return input.stalls().lostNanos(ended.process(), invoked.nanos() - PING_NANOS, ended.nanos()) >= PING_NANOS;
+    }
+
     private static boolean wasLost(
-            @Nullable Event invoked, Event ended, Guarantee guarantee, Disconnects disconnects, LinkOutages outages) {
+            @Nullable Event invoked, Event ended, CheckerInput input, Disconnects disconnects, LinkOutages outages) {
         if (invoked == null || (ended.phase() == Phase.FAIL && !ended.note().contains(StanErrors.OVERTAKEN))) {
             return false;
         }
-        if (guarantee == Guarantee.SILENT
+        if (input.guarantee() == Guarantee.SILENT && !mayHaveMissedPings(invoked, ended, input)
                 && !ended.process().equals(ClientPlan.MISBEHAVING)) { // which disconnects on purpose
             return false;
         }

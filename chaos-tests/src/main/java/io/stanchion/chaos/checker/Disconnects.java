@@ -1,5 +1,6 @@
 package io.stanchion.chaos.checker;
 
+import java.util.Optional;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
@@ -47,6 +48,12 @@ final class Disconnects {
         Long first = moments.getOrDefault(new Owner(process, client), new TreeSet<>())
                 .ceiling(from);
         return first != null && first <= to;
+    }
+
+    /** When the main connection of a process first broke from this time on. */
+    Optional<Long> firstSince(String process, long from) {
+        return Optional.ofNullable(moments.getOrDefault(new Owner(process, process), new TreeSet<>())
+                .ceiling(from));
     }
 
     /** The connection with which the operation of an event was done: sessions are opened and closed in their own name. */

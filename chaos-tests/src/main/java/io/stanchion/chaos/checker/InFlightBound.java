@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * No subscriber has more unacknowledged new messages than its max in flight. The history sees a delivery later and an
  * acknowledgement earlier than the server, so its count never exceeds that of the server. In a queue group, a message
- * that moved to another member is not counted.
+ * that moved to another member is not counted. Neither is a message that may have moved unseen, because the member stalled.
  */
 public final class InFlightBound implements Checker {
     @Override
@@ -28,7 +28,7 @@ public final class InFlightBound implements Checker {
         input.subscriptions().byStateKey().values().forEach(subscriptions -> {
             Set<Long> moved = movedIn(subscriptions);
             long first = firstKept(input, subscriptions.get(0).plan().channel());
-            subscriptions.forEach(subscription -> checkSubscription(subscription, moved, first, findings));
+            subscriptions.forEach(subscription -> checkSubscription(subscription, moved, first, input, findings));
         });
         return findings;
     }
@@ -51,15 +51,24 @@ public final class InFlightBound implements Checker {
                 .orElse(Long.MAX_VALUE); // unknown, so nothing is reported
     }
 
-    private void checkSubscription(Subscription subscription, Set<Long> moved, long firstKept, List<Finding> findings) {
+    private static boolean mayHaveMovedInStall(Event delivery, Event now, Subscription member, CheckerInput input) {
+        long from = input.publishes().invokedNanosOf(delivery);
+        return now.nanos() - from >= member.ackWaitNanos()
+                && input.stalls().lostNanos(delivery.process(), from, now.nanos()) >= member.ackWaitNanos() / 2;
+    }
+
+    private void checkSubscription(Subscription subscription, Set<Long> moved, long firstKept, CheckerInput input, List<Finding> findings) {
         Map<Long, Event> pending = new LinkedHashMap<>();
         for (Event event : subscription.traffic()) {
             if (event.action() == Action.ACK) {
                 pending.remove(event.sequence());
-            } else if (!event.flagged()
+            } else if (event.action() == Action.DELIVER && !event.flagged()
                     && event.sequence() >= firstKept
                     && !moved.contains(event.sequence())
                     && !subscription.plan().refuses(event.sequence())) { // these become dead letters eventually
+                if (subscription.plan().isGroup()) {
+                    pending.values().removeIf(older -> mayHaveMovedInStall(older, event, subscription, input));
+                }
                 pending.put(event.sequence(), event);
                 if (pending.size() > subscription.plan().maxInFlight()) {
                     findings.add(new Finding(

@@ -1,5 +1,7 @@
 package io.stanchion.chaos.checker;
 
+import io.stanchion.chaos.checker.input.Stalls;
+import io.stanchion.chaos.history.Stall;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
@@ -12,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * When requests of clients behind a link may be lost: those that are in flight when an outage begins, and those that are sent until a node answers
- * again. Empty for other clients.
+ * again. Empty for other clients. A standstill of the machine is an outage too, because the nodes may then replace the serving node.
  */
 final class LinkOutages {
     /** Clients record a request before they send it, so the requests of different clients may reach the link in another order. */
@@ -22,8 +24,8 @@ final class LinkOutages {
 
     /** @param connectsFromNanos earlier, because a connect that replaces a session passes the log twice, and probes the old client in between */
     private record Outage(long connectsFromNanos, long fromNanos, long toNanos) {
-        static Outage of(Event fault, long endNanos, CheckerInput input) {
-            long fromNanos = inFlightSince(fault.nanos(), input);
+        static Outage of(long beginNanos, long endNanos, CheckerInput input) {
+            long fromNanos = inFlightSince(beginNanos, input);
             return new Outage(inFlightSince(fromNanos, input), fromNanos, endNanos);
         }
 
@@ -45,12 +47,15 @@ final class LinkOutages {
             if (begin == null && fault.note().startsWith(FaultLog.OUTAGE)) {
                 begin = fault;
             } else if (begin != null && fault.note().equals(FaultLog.LINKS_SERVED)) {
-                found.outages.add(Outage.of(begin, fault.nanos(), input));
+                found.outages.add(Outage.of(begin.nanos(), fault.nanos(), input));
                 begin = null;
             }
         }
         if (begin != null) {
-            found.outages.add(Outage.of(begin, Long.MAX_VALUE, input));
+            found.outages.add(Outage.of(begin.nanos(), Long.MAX_VALUE, input));
+        }
+        for (Stall stall : input.stalls().machineStandstills()) {
+            found.outages.add(Outage.of(stall.fromNanos(), stall.toNanos() + Stalls.RECOVERY_NANOS, input));
         }
         return found;
     }
@@ -59,7 +64,7 @@ final class LinkOutages {
     private static long inFlightSince(long nanos, CheckerInput input) {
         long lastAnswered = input.publishes()
                 .acknowledged()
-                .filter(publish -> publish.acknowledgedNanos() < nanos)
+                .filter(publish -> publish.isOfStreaming() && publish.acknowledgedNanos() < nanos)
                 .mapToLong(publish -> publish.invoked().nanos())
                 .max()
                 .orElse(input.history().beginNanos());

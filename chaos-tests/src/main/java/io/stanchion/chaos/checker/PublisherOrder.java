@@ -40,7 +40,7 @@ public final class PublisherOrder implements Checker {
                         MessageStamp stamp = message.stamp();
                         Publish publish =
                                 stamp == null ? null : input.publishes().of(stamp);
-                        if (publish != null) {
+                        if (publish != null && publish.isOfStreaming()) {
                             checkOrder(publish, message.timestamp(), greatest, exemptions, findings);
                         }
                     }

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.checker;
 
+import io.stanchion.chaos.checker.input.Stalls;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.Subscriptions.Subscription;
 import io.stanchion.chaos.history.Action;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A repeated delivery to the same durable, group or subscription has the redelivered flag, and new messages arrive in
- * ascending order. The flag needs a cause: no delivery is lost before the first fault, and a message that was
+ * ascending order. The flag needs a cause: no delivery is lost before the first fault or without a stall, and a message that was
  * acknowledged over a stable connection is settled.
  */
 public final class RedeliveredFlag implements Checker {
@@ -42,7 +43,7 @@ public final class RedeliveredFlag implements Checker {
             if (subscription.plan().isOrdered()) {
                 checkRising(subscription, findings);
             }
-            checkCounts(subscription, firstFaultNanos, findings);
+            checkCounts(subscription, firstFaultNanos, input.stalls(), findings);
         });
         checkFirstFlags(input, firstFaultNanos, findings);
         if (input.guarantee().keepsMajority()) {
@@ -95,6 +96,7 @@ public final class RedeliveredFlag implements Checker {
         input.subscriptions().byStateKey().values().stream()
                 .filter(subscriptions ->
                         subscriptions.size() == 1 || subscriptions.get(0).plan().isGroup())
+                .filter(subscriptions -> !subscriptions.get(0).plan().isShared()) // a client may give up a pull too early
                 .forEach(subscriptions -> {
                     Set<Long> seen = new HashSet<>();
                     subscriptions.stream()
@@ -103,12 +105,20 @@ public final class RedeliveredFlag implements Checker {
                                     && !event.process().equals(ClientPlan.MISBEHAVING))
                             .sorted(Comparator.comparingLong(Event::nanos))
                             .filter(event -> seen.add(event.sequence()) && event.flagged())
-                            .forEach(event -> findings.add(new Finding(
+ .filter(event -> !isFlaggedByStall(event, subscriptions.get(0), input))
+ .forEach(event -> findings.add(new Finding(
                                     name(),
                                     event.channel() + " " + event.sequence() + " came to " + event.party()
                                             + " for the first time, with the redelivered flag",
                                     List.of(event))));
                 });
+    }
+
+    /** A new leader flags what its predecessor may have sent. And an ack wait may pass while a subscriber cannot read the first delivery. */
+    private static boolean isFlaggedByStall(Event delivery, Subscription subscription, CheckerInput input) {
+        long from = input.publishes().invokedNanosOf(delivery);
+        return input.stalls().mayHaveCausedElection(from, delivery.nanos())
+                || input.stalls().lostByAnyClientNanos(from, delivery.nanos()) >= subscription.ackWaitNanos() / 2;
     }
 
     private void checkAcknowledged(CheckerInput input, List<Finding> findings) {
@@ -121,7 +131,7 @@ public final class RedeliveredFlag implements Checker {
                     continue;
                 }
                 Event ack = acknowledged.get(event.sequence());
-                if (ack != null && event.nanos() - ack.nanos() > SETTLED_NANOS && isWhole(ack, event, disconnects)) {
+                if (ack != null && input.stalls().runningNanos(ack.process(), ack.nanos(), event.nanos()) > SETTLED_NANOS && isWhole(ack, event, disconnects)) {
                     findings.add(new Finding(
                             name(),
                             event.channel() + " " + event.sequence() + " came to " + event.party()
@@ -137,24 +147,31 @@ public final class RedeliveredFlag implements Checker {
         return !disconnects.any(from.process(), from.nanos() - Disconnects.NOTICE_NANOS, to.nanos());
     }
 
+    private static long countOf(Event delivery) {
+        return Long.parseLong(delivery.note().substring(Event.COUNT.length()));
+    }
+
     /** The count rises with each delivery. A new leader repeats a count that the old leader had not reported yet. */
-    private void checkCounts(Subscription subscription, long firstFaultNanos, List<Finding> findings) {
-        Map<Long, Long> counts = new HashMap<>();
+    private void checkCounts(Subscription subscription, long firstFaultNanos, Stalls stalls, List<Finding> findings) {
+        Map<Long, Event> previous = new HashMap<>();
         for (Event event : subscription.deliveries()) {
             if (!event.note().startsWith(Event.COUNT)) {
                 continue;
             }
-            long count = Long.parseLong(event.note().substring(Event.COUNT.length()));
-            Long before = counts.put(event.sequence(), count);
+            long count = countOf(event);
+            Event before = previous.put(event.sequence(), event);
             boolean rises = before == null
-                    || count > before
-                    || (count == before && count > 0 && event.nanos() > firstFaultNanos);
+                    || count > countOf(before)
+                    || (count == countOf(before)
+                            && count > 0
+                            && (event.nanos() > firstFaultNanos
+                                    || stalls.mayHaveCausedElection(before.nanos(), event.nanos())));
             if (count > 0 != event.flagged() || !rises) {
                 findings.add(new Finding(
                         name(),
                         event.channel() + " " + event.sequence() + " came to " + event.party() + " with "
                                 + (event.flagged() ? "the" : "no") + " redelivered flag and count " + count
-                                + (before == null ? "" : ", after " + before),
+                                + (before == null ? "" : ", after " + countOf(before)),
                         List.of(event)));
             }
         }

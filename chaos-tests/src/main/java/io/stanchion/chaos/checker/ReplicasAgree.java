@@ -1,5 +1,6 @@
 package io.stanchion.chaos.checker;
 
+import io.stanchion.chaos.workload.jetstream.OrderedPlan;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.history.Action;
@@ -43,12 +44,18 @@ public final class ReplicasAgree implements Checker {
                         }
                     }));
         }
-        input.history().select(event -> event.action() == Action.DELIVER).forEach(event -> {
+        input.history().select(ReplicasAgree::hasTimestamp).forEach(event -> {
             MessageStamp stamp = new MessageStamp(event.writer(), event.counter(), event.channel());
             ObservedMessage here = new ObservedMessage("a delivery to " + event.party(), stamp, event.value());
             checkAgreement(new Position(event.channel(), event.sequence()), here, meanings, List.of(event), findings);
         });
         return findings;
+    }
+
+    /** The ordered consumers of the bridge show what JetStream makes of a channel. */
+    private static boolean hasTimestamp(Event event) {
+        return event.action() == Action.DELIVER
+                || OrderedPlan.OF_BRIDGE.stream().anyMatch(consumer -> consumer.name().equals(event.party()));
     }
 
     private void checkAgreement(

@@ -1,5 +1,8 @@
 package io.stanchion.chaos.checker;
 
+import io.stanchion.chaos.checker.input.StoredMessage;
+import io.stanchion.chaos.workload.MessageStamp;
+import java.util.Set;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.NodeStore.StoredChannel;
@@ -14,7 +17,7 @@ import java.util.TreeSet;
 /**
  * A subscriber that stayed until the end, or whose durable was resumed, has received every message from its start
  * position to the last stored sequence. Its first message is the one that it asked for. Trimmed messages may be
- * missing.
+ * missing. A message that became a dead letter while its subscriber stalled was delivered, even if the subscriber never read it.
  */
 public final class SkippedDeliveries implements Checker {
     @Override
@@ -29,16 +32,17 @@ public final class SkippedDeliveries implements Checker {
             return findings;
         }
         NodeStore store = input.stores().get(0);
+        Set<MessageStamp> stalled = DeadLetters.causedByStalls(input, store);
         input.subscriptions().byStateKey().forEach((memory, subscriptions) -> {
             if (subscriptions.stream().anyMatch(one -> one.isConfirmed() && !one.isEnded())) {
-                checkDeliveries(memory, subscriptions, store, findings);
+                checkDeliveries(memory, subscriptions, store, stalled, findings);
             }
         });
         return findings;
     }
 
     private void checkDeliveries(
-            String memory, List<Subscription> subscriptions, NodeStore store, List<Finding> findings) {
+            String memory, List<Subscription> subscriptions, NodeStore store, Set<MessageStamp> stalled, List<Finding> findings) {
         SubscriberPlan plan = subscriptions.get(0).plan();
         StoredChannel channel = store.channel(plan.channel());
         NavigableSet<Long> seen = new TreeSet<>();
@@ -49,15 +53,17 @@ public final class SkippedDeliveries implements Checker {
             return;
         }
         long from = Math.max(channel.first(), beginsAtKnownPosition(plan) ? firstWanted(plan) : seen.first());
-        for (long sequence = from; sequence <= channel.last(); sequence++) {
-            if (!seen.contains(sequence)) {
-                findings.add(new Finding(
-                        name(),
-                        memory + " never got " + plan.channel() + " " + sequence + " (stored: " + channel.first() + ".."
-                                + channel.last() + ", " + missingOf(seen, from, channel.last()) + " missing in all)",
-                        neighbours(deliveries, sequence)));
-                return; // one for each subscriber: the others are of the same kind
-            }
+        List<Long> missing = channel.messages().stream()
+                .filter(message -> !plan.hasDeadLetters() || !stalled.contains(message.stamp()))
+                .map(StoredMessage::sequence)
+                .filter(sequence -> sequence >= from && !seen.contains(sequence))
+                .toList();
+        if (!missing.isEmpty()) { // one finding for each subscriber: the others are of the same kind
+            findings.add(new Finding(
+                    name(),
+                    memory + " never got " + plan.channel() + " " + missing.get(0) + " (stored: " + channel.first()
+                            + ".." + channel.last() + ", " + missing.size() + " missing in all)",
+                    neighbours(deliveries, missing.get(0))));
         }
     }
 
@@ -67,10 +73,6 @@ public final class SkippedDeliveries implements Checker {
 
     private static long firstWanted(SubscriberPlan plan) {
         return plan.start() == SubscriberPlan.Start.ALL ? 1 : SubscriberPlan.FIRST_SEQUENCE;
-    }
-
-    private static long missingOf(NavigableSet<Long> seen, long from, long last) {
-        return last - from + 1 - seen.subSet(from, true, last, true).size();
     }
 
     /** The deliveries just before and just after this sequence. */

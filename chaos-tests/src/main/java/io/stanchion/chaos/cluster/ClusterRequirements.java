@@ -21,6 +21,9 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
     /** Clients behind a link reach the JetStream of the nodes by this domain. */
     public static final String JETSTREAM_DOMAIN = "chaos";
 
+    /** Nodes with JetStream expose the channels whose names begin with this token. */
+    public static final String EXPOSED_PREFIX = "bridge";
+
     /** Three processes on loopback. */
     public static final ClusterRequirements PLAIN = of();
 

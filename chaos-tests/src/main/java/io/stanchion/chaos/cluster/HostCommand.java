@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -47,7 +48,7 @@ public final class HostCommand {
                     .start();
             process.getOutputStream().close();
             String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+            if (!Await.tryBlocking(Duration.ofSeconds(LIMIT_SECONDS), process::waitFor)) {
                 process.destroyForcibly();
                 throw new ClusterException(String.join(" ", command) + ": still running after " + LIMIT_SECONDS + " s");
             }

@@ -238,7 +238,7 @@ public final class NodeProcess implements AutoCloseable {
 
     private static boolean awaitExit(Process leaving, Duration limit) {
         try {
-            return leaving.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return Await.tryBlocking(limit, leaving::waitFor);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -34,6 +34,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final AtomicBoolean kept = new AtomicBoolean();
     private final AtomicBoolean cleaned = new AtomicBoolean();
     private final ClusterPlan plan;
+    private final List<Long> clientPids = new ArrayList<>();
 
     public ProcessCluster(ClusterPlan plan) {
         this(HostResources.none(plan));
@@ -153,6 +154,15 @@ public final class ProcessCluster implements AutoCloseable {
 
     public List<NodeProcess> nodes() {
         return nodes;
+    }
+
+    /** Makes a client process a possible target of faults. */
+    public void addClient(long pid) {
+        clientPids.add(pid);
+    }
+
+    public List<Long> clientPids() {
+        return List.copyOf(clientPids);
     }
 
     public NodeProcess node(String id) {

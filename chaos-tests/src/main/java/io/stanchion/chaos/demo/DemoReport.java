@@ -1,5 +1,6 @@
 package io.stanchion.chaos.demo;
 
+import io.stanchion.chaos.history.StallMeter;
 import io.stanchion.chaos.workload.DeliveryRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ record DemoReport(
         if (failed == 0 && acknowledged == published && caughtUp) {
             return Verdict.PASSED;
         }
-        return CpuScaledClock.isSlow(slowness) ? Verdict.SLOW_MACHINE : Verdict.FAILED;
+        return isSlow(slowness) ? Verdict.SLOW_MACHINE : Verdict.FAILED;
     }
 
     boolean orderHeld() {
@@ -67,8 +68,8 @@ record DemoReport(
                 "longest pause",
                 String.format(Locale.ROOT, "%.2f s", longestPauseMillis / 1000.0) + " between two acknowledgements"));
         lines.add(row("killed node", caughtUp ? screen.good("caught up") : screen.bad("did not catch up")));
-        if (CpuScaledClock.isSlow(slowness)) {
-            lines.add(row("machine", "slow: " + CpuScaledClock.describe(slowness)));
+        if (isSlow(slowness)) {
+            lines.add(row("machine", "slow: " + describeSlowness(slowness)));
         }
         if (reopenedSessions > 0) {
             lines.add(row("sessions", reopenedSessions + " had to be opened again"));
@@ -113,5 +114,13 @@ record DemoReport(
 
     private static String row(String name, String value) {
         return String.format(Locale.ROOT, "  %-14s %s", name, value);
+    }
+
+    static boolean isSlow(double slowness) {
+        return slowness >= StallMeter.SLOW;
+    }
+
+    static String describeSlowness(double slowness) {
+        return String.format(Locale.ROOT, "programs take %.0f times as long here as on an idle machine", slowness);
     }
 }

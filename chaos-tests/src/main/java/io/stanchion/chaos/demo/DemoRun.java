@@ -1,5 +1,6 @@
 package io.stanchion.chaos.demo;
 
+import io.stanchion.chaos.history.StallMeter;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.NodeProcess;
@@ -52,7 +53,7 @@ final class DemoRun implements AutoCloseable {
     private final DemoSettings settings;
     private final ProcessCluster cluster;
     private final ProgressDisplay screen;
-    private final CpuScaledClock clock = CpuScaledClock.ofThisMachine();
+    private final StallMeter stalls = StallMeter.ofThisProcess();
     private final List<DurableSubscriber> subscribers = new ArrayList<>();
     private final long startNanos = System.nanoTime();
     private long lastLiveNanos;
@@ -111,7 +112,7 @@ final class DemoRun implements AutoCloseable {
     private void awaitStart(NodeProcess node) {
         boolean settled = await(
                 () -> screen.live("  starting three nodes " + elapsed()
-                        + (CpuScaledClock.isSlow(clock.slowness()) ? ", for this machine is slow" : "")),
+                        + (DemoReport.isSlow(stalls.averageSlowness()) ? ", for this machine is slow" : "")),
                 () -> node.monitor().health(),
                 () -> !node.isAlive() || node.monitor().isReady());
         if (!node.isAlive()) {
@@ -243,7 +244,7 @@ final class DemoRun implements AutoCloseable {
                 ledger.longestPauseMillis(),
                 caughtUp,
                 reopened,
-                clock.slowness());
+                stalls.averageSlowness());
     }
 
     private void monitorUntil(String failure, PublishLedger ledger, BooleanSupplier done) {
@@ -270,7 +271,7 @@ final class DemoRun implements AutoCloseable {
     }
 
     private boolean await(Runnable live, Supplier<Object> progress, BooleanSupplier done) {
-        ProgressTimeout progressTimeout = new ProgressTimeout(clock, PROGRESS_TIMEOUT);
+        ProgressTimeout progressTimeout = new ProgressTimeout(stalls::runningNanos, PROGRESS_TIMEOUT);
         AtomicBoolean isDone = new AtomicBoolean();
         Await.tryUntil(FOREVER, () -> {
             long now = System.nanoTime();
@@ -285,9 +286,9 @@ final class DemoRun implements AutoCloseable {
     }
 
     private ClusterException failure(String what) {
-        double slowness = clock.slowness();
+        double slowness = stalls.averageSlowness();
         return new ClusterException(what + "; "
-                + (CpuScaledClock.isSlow(slowness) ? "slow machine: " + CpuScaledClock.describe(slowness) + "; " : "")
+                + (DemoReport.isSlow(slowness) ? "slow machine: " + DemoReport.describeSlowness(slowness) + "; " : "")
                 + "logs: " + cluster.directory());
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.demo;
 
+import java.util.function.LongSupplier;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -8,20 +9,20 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class ProgressTimeout {
-    private final CpuScaledClock clock;
+    private final LongSupplier runningNanos;
     private final long limitNanos;
     private @Nullable Object lastSeen;
     private long changedNanos;
 
-    ProgressTimeout(CpuScaledClock clock, Duration limit) {
-        this.clock = clock;
+    ProgressTimeout(LongSupplier runningNanos, Duration limit) {
+        this.runningNanos = runningNanos;
         this.limitNanos = limit.toNanos();
-        this.changedNanos = clock.nanos();
+        this.changedNanos = runningNanos.getAsLong();
     }
 
     /** @param seen whatever changes as long as there is progress: a count, a state */
     boolean isExpired(Object seen) {
-        long now = clock.nanos();
+        long now = runningNanos.getAsLong();
         if (!seen.equals(lastSeen)) {
             lastSeen = seen;
             changedNanos = now;

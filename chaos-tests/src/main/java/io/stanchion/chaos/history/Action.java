@@ -23,6 +23,8 @@ public enum Action {
     SAMPLE,
     /** The heap of a node was measured after a full garbage collection. */
     HEAP,
+    /** The process could not run: the end of a {@link Stall}. */
+    STALL,
     /** A JetStream publish. Its PubAck has the sequence. A message with an ID may be sent several times. */
     STREAM_PUBLISH,
     /** A JetStream consumer, which is the party, has delivered a message. */

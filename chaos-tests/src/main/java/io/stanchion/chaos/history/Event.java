@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * @param process who writes; within a process, {@code operation} joins the phases of one operation
  * @param party the writer of a publish, the subscription of a delivery, the node of a sample
  * @param counter the number of a message among those of its writer
- * @param value of a delivery: the message's timestamp; of a sample or a heap: bytes; of a pulled message: when its pull began; of a
+ * @param value of a delivery, also to an ordered consumer: the message's timestamp; of a sample or a heap: bytes; of a pulled message: when its pull began; of a
  *     compare-and-set: the expected revision
  * @param flagged of a delivery: it carried the redelivered flag
  */
@@ -154,6 +154,9 @@ public record Event(
         StringBuilder line = new StringBuilder();
         line.append(String.format(
                 Locale.ROOT, "%9.3f s  %-8s %-6s %-11s", (nanos - beginNanos) / 1e9, process, phase, action));
+        if (action == Action.STALL) {
+            return line.append(' ').append(Stall.of(this).describe()).toString();
+        }
         if (!channel.isEmpty()) {
             line.append(' ').append(channel);
         }

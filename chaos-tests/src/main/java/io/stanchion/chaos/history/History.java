@@ -17,6 +17,9 @@ public final class History {
     /** What the files of a history end in. */
     public static final String SUFFIX = ".history";
 
+    /** The name of the process that runs a round. */
+    public static final String CONTROLLER = "controller";
+
     private final List<Event> events;
 
     private History(List<Event> events) {

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.nemesis;
 
+import io.stanchion.chaos.history.StallMeter;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.chaos.cluster.Await;
@@ -148,11 +149,12 @@ final class DiskFull {
     /** A message whose acknowledgement did not count would come again and again. */
     private static void requireAcks(StreamingConnection client)
             throws IOException, InterruptedException, TimeoutException {
+        StallMeter meter = StallMeter.ofThisProcess();
         AtomicLong last = new AtomicLong();
         client.subscribe(
                 LogFiller.CHANNEL,
                 message -> {
-                    last.set(System.nanoTime());
+                    last.set(meter.runningNanos());
                     try {
                         message.ack();
                     } catch (IOException e) {
@@ -164,7 +166,7 @@ final class DiskFull {
                         .manualAcks()
                         .ackWait(ACK_WAIT)
                         .build());
-        if (!Await.tryUntil(LIMIT, () -> last.get() != 0 && System.nanoTime() - last.get() > 3 * ACK_WAIT.toNanos())) {
+        if (!Await.tryUntil(LIMIT, () -> last.get() != 0 && meter.runningNanos() - last.get() > 3 * ACK_WAIT.toNanos())) {
             throw new NodeException("acknowledgements don't count while nothing can be published");
         }
     }

@@ -37,6 +37,7 @@ public final class Nemeses {
         all.addAll(Kill.variants());
         all.add(new RollingRestart());
         all.addAll(Pause.variants());
+        all.addAll(Standstill.variants());
         all.addAll(Partition.variants());
         all.addAll(PowerCut.variants());
         all.addAll(DiskFull.variants());

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.history.Stall;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
@@ -10,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * The smallest piece of a history that explains a finding: the evidence, and faults and broken connections around it.
+ * The smallest piece of a history that explains a finding: the evidence, and faults, standstills and broken connections around it.
  */
 final class HistoryWindow {
     private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -37,7 +38,8 @@ final class HistoryWindow {
         return event.action() == Action.FAULT
                 || event.action() == Action.DISCONNECT
                 || event.action() == Action.CONNECTION_EVENT
-                || event.action() == Action.SESSION_LOST;
+                || event.action() == Action.SESSION_LOST
+ || (event.action() == Action.STALL && Stall.of(event).isStandstill());
     }
 
     private static LongStream nanos(List<Event> events) {

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.checker.input.Stalls;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
@@ -9,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The longest pause in publish acknowledgements during each fault. */
+/** The longest pause in publish acknowledgements during each fault, without the time in which the clients stalled. */
 final class Pauses {
     private Pauses() {}
 
@@ -18,15 +19,15 @@ final class Pauses {
      * had recovered.
      */
     static List<Long> of(History history) {
-        List<Long> acks =
-                history.select(Action.PUBLISH, Phase.OK).map(Event::nanos).toList();
+        List<Event> acks = history.select(Action.PUBLISH, Phase.OK).toList();
+        Stalls stalls = Stalls.of(history);
         List<Long> pauses = new ArrayList<>();
         Event begin = null;
         for (Event fault : history.select(Action.FAULT, Phase.INFO).toList()) {
             if (begin == null && !fault.note().equals(FaultLog.HEALED)) {
                 begin = fault;
             } else if (begin != null && fault.note().equals(FaultLog.HEALED)) {
-                pauses.add(TimeUnit.NANOSECONDS.toMillis(longest(acks, begin.nanos(), fault.nanos())));
+                pauses.add(TimeUnit.NANOSECONDS.toMillis(longest(acks, begin.nanos(), fault.nanos(), stalls)));
                 begin = null;
             }
         }
@@ -34,16 +35,16 @@ final class Pauses {
     }
 
     /** A pause that continues beyond the interval counts in full. */
-    private static long longest(List<Long> acks, long from, long to) {
+    private static long longest(List<Event> acks, long from, long to, Stalls stalls) {
         long last = from;
         long longest = 0;
-        for (long ack : acks) {
-            if (ack < from) {
+        for (Event ack : acks) {
+            if (ack.nanos() < from) {
                 continue;
             }
-            longest = Math.max(longest, ack - last);
-            last = ack;
-            if (ack > to) {
+            longest = Math.max(longest, stalls.runningNanos(ack.process(), last, ack.nanos()));
+            last = ack.nanos();
+            if (ack.nanos() > to) {
                 return longest;
             }
         }

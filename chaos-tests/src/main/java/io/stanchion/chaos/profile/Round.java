@@ -1,5 +1,8 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.checker.jetstream.BridgeCheckers;
+import io.stanchion.chaos.nemesis.model.FaultDuration;
+import io.stanchion.chaos.history.StallRecorder;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -43,9 +46,7 @@ final class Round {
     /** Behind a link there is no prefetch. On a busy machine, a subscriber with a window of one then falls far behind. */
     private static final Duration REST_LIMIT_BEHIND_LINK = Duration.ofMinutes(3);
 
-    private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(2);
-    private static final Duration NO_TIME = Duration.ZERO;
 
     private final Nemesis nemesis;
     private final RoundSettings settings;
@@ -66,8 +67,10 @@ final class Round {
 
     /** Leaves the histories in the directory of the settings, and the logs of the nodes beside them. */
     Verdict execute() throws IOException, InterruptedException {
-        try (HistoryWriter history =
-                        new HistoryWriter(settings.directory().resolve("controller" + History.SUFFIX), "controller");
+        StallRecorder stalls = StallRecorder.start(settings.directory(), History.CONTROLLER);
+        try (stalls;
+ HistoryWriter history =
+                        new HistoryWriter(settings.directory().resolve(History.CONTROLLER + History.SUFFIX), History.CONTROLLER);
                 ProcessCluster cluster = ProcessCluster.startFor(
                         requirements.andSettings(
                                 Limits.OF_WORKLOAD.toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
@@ -148,6 +151,7 @@ final class Round {
                     settings.clientTimeoutSeconds())));
         }
         for (ClientProcess client : clients) {
+            cluster.addClient(client.pid());
             client.awaitAnswer("ready", settings.readyMax());
         }
     }
@@ -167,9 +171,8 @@ final class Round {
         for (ClientProcess client : clients) {
             client.awaitAnswer("drained", JetStreamWorkload.DRAIN_LIMIT.plus(settings.readyMax()));
         }
-        Quiescence quiescence = new Quiescence(settings.directory(), REST_NANOS);
         Duration limit = cluster.isLinked() ? REST_LIMIT_BEHIND_LINK : REST_LIMIT;
-        if (!Await.tryUntil(limit, quiescence::isReached)) {
+        if (!ClientProcess.tryAwaitRest(clients, limit)) {
             findings.add(new Finding(
                     "rest",
                     "deliveries went on for " + limit.toSeconds() + " s after the last publish was answered",
@@ -262,6 +265,7 @@ final class Round {
         findings.addAll(Checkers.check(input));
         if (hasJetStream()) {
             findings.addAll(JetStreamCheckers.check(input));
+            findings.addAll(BridgeCheckers.check(input));
         }
         return Verdict.of(settings, input, findings, (System.nanoTime() - beginNanos) / 1_000_000_000);
     }
@@ -302,9 +306,7 @@ final class Round {
     }
 
     /** Lets the clients run for a while; there is no event to wait for. */
-    private static void pass(Duration time) {
-        if (time.compareTo(NO_TIME) > 0) {
-            Await.tryUntil(time, () -> false);
-        }
+    private static void pass(Duration time) throws InterruptedException {
+        FaultDuration.millis(time.toMillis());
     }
 }

@@ -1,5 +1,7 @@
 package io.stanchion.chaos.workload;
 
+import io.stanchion.chaos.history.StallMeter;
+import io.stanchion.chaos.history.StallRecorder;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.History;
@@ -22,11 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client process with permanent subscribers, writers, a transient subscriber, a client with short sessions, and the
- * {@link JetStreamWorkload}. Reads the commands {@code stop} (publishing), {@code drain} and {@code quit} from standard input, and answers
- * {@code ready}, {@code stopped} and {@code drained}. Exits with its parent, at the end of the input.
+ * {@link JetStreamWorkload}. Reads the commands {@code stop} (publishing), {@code drain}, {@code rest} and {@code quit} from standard input,
+ * and answers {@code ready}, {@code stopped}, {@code drained} and {@code resting}. Exits with its parent, at the end of the input.
  */
 public final class ClientMain {
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(40);
+    private static final long REST_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int TRANSIENT_LIFETIME = 200;
 
     /**
@@ -35,9 +38,13 @@ public final class ClientMain {
      */
     private static final int CYCLE = 10;
 
+    /** After this many publishes, one more goes to a channel of the bridge. */
+    private static final int BRIDGE_EVERY = 25;
+
     private final ClientPlan plan;
     private final HistoryWriter history;
     private final List<ChaosPublisher> publishers = new ArrayList<>();
+    private final List<ChaosPublisher> bridgePublishers = new ArrayList<>();
     private final AtomicBoolean omits = new AtomicBoolean(true);
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicBoolean lost = new AtomicBoolean();
@@ -62,12 +69,17 @@ public final class ClientMain {
             int writer = plan.number() * ClientPlan.CHANNELS.size() + i;
             publishers.add(new ChaosPublisher(writer, ClientPlan.CHANNELS.get(i), history, plan.seed() + i));
         }
+        for (String channel : List.of(BridgePlan.CHANNEL, BridgePlan.VIEW)) {
+            int writer = BridgePlan.streamingWriter(plan.number(), channel);
+            bridgePublishers.add(new ChaosPublisher(writer, channel, history, plan.seed() + writer));
+        }
     }
 
     public static void main(String[] args) throws Exception {
         System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         ClientPlan plan = ClientPlan.fromArguments(args);
-        try (HistoryWriter history = new HistoryWriter(plan.historyFile(), plan.name());
+        StallRecorder stalls = StallRecorder.start(plan.historyDirectory(), plan.name());
+        try (stalls; HistoryWriter history = new HistoryWriter(plan.historyFile(), plan.name());
                 HistoryWriter misbehavingHistory = new HistoryWriter(
                         plan.historyFile().resolveSibling(ClientPlan.MISBEHAVING + plan.number() + History.SUFFIX),
                         ClientPlan.MISBEHAVING)) {
@@ -77,9 +89,13 @@ public final class ClientMain {
     }
 
     private void run() throws IOException, InterruptedException {
-        open();
+        // A view needs its stream before its first subscriber, and the consumers of an exposed channel need the channel.
         Optional<JetStreamWorkload> jetStream =
-                plan.hasJetStream() ? Optional.of(JetStreamWorkload.start(plan, history, stopped)) : Optional.empty();
+                plan.hasJetStream() ? Optional.of(new JetStreamWorkload(plan, history, stopped)) : Optional.empty();
+        open();
+        if (jetStream.isPresent()) {
+            jetStream.get().start();
+        }
         System.out.println("ready");
         Thread publishing = new Thread(this::publishAll, "publish");
         publishing.setDaemon(true);
@@ -100,6 +116,10 @@ public final class ClientMain {
                 System.out.println("drained");
                 continue;
             }
+            if (order.equals("rest")) {
+                announceRest();
+                continue;
+            }
             omits.set(false);
             stopped.set(true);
             publishing.join();
@@ -107,10 +127,25 @@ public final class ClientMain {
                     SETTLE_LIMIT,
                     () -> !churn.isAlive()
                             && !subscriberChange.isAlive()
-                            && publishers.stream().allMatch(ChaosPublisher::isSettled)
+                            && publishers.stream().allMatch(ChaosPublisher::isSettled) && bridgePublishers.stream().allMatch(ChaosPublisher::isSettled)
                             && (misbehavingClient == null || misbehavingClient.isSettled()));
             System.out.println("stopped");
         }
+    }
+
+    /** In the background, because deliveries may never end. The controller limits the time. */
+    private void announceRest() {
+        Quiescence quiescence = new Quiescence(plan.historyDirectory(), StallMeter.ofThisProcess()::runningNanos);
+        Thread waiting = new Thread(
+                () -> {
+                    while (!quiescence.isReached()) {
+                        LockSupport.parkNanos(REST_POLL_NANOS);
+                    }
+                    System.out.println("resting");
+                },
+                "rest");
+        waiting.setDaemon(true);
+        waiting.start();
     }
 
     private void open() throws InterruptedException {
@@ -161,6 +196,9 @@ public final class ClientMain {
         }
         ChaosClient current = Objects.requireNonNull(client);
         publishers.get(Math.min(round % CYCLE, publishers.size() - 1)).publish(current.streaming());
+        if (plan.hasJetStream() && round % BRIDGE_EVERY == 0) {
+            bridgePublishers.get(round / BRIDGE_EVERY % bridgePublishers.size()).publish(current.streaming());
+        }
         if (round % TRANSIENT_LIFETIME == TRANSIENT_LIFETIME - 1) {
             if (plan.isBehindLink()) {
                 changeSubscriberInBackground(current, round / TRANSIENT_LIFETIME);

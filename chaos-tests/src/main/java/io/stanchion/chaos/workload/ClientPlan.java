@@ -1,5 +1,6 @@
 package io.stanchion.chaos.workload;
 
+import java.util.Objects;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.Random;
  * @param number of the process among those of a run; determines its behaviour
  * @param urls servers in order of preference
  * @param isBehindLink whether that server is linked to the cluster, so that requests get lost while the connection stays open
- * @param hasJetStream whether the process also runs the JetStream workload
+ * @param hasJetStream whether the process also runs the JetStream and bridge workloads
  * @param perSecond publishes of the process in a second, all writers together
  * @param timeoutSeconds how long a publish waits for its acknowledgement, and a request for its answer
  */
@@ -35,7 +36,7 @@ public record ClientPlan(
     /** How many client processes a run has. */
     public static final int PROCESSES = 3;
 
-    private static final int ACK_WAIT_SECONDS = 2;
+    static final int ACK_WAIT_SECONDS = 2;
 
     public ClientPlan {
         urls = List.copyOf(urls);
@@ -43,6 +44,15 @@ public record ClientPlan(
 
     public String name() {
         return "client-" + number;
+    }
+
+    /** The client process in which a process of the history runs. */
+    public static String hostOf(String process) {
+        return process.equals(MISBEHAVING) ? "client-0" : process;
+    }
+
+    Path historyDirectory() {
+        return Objects.requireNonNull(historyFile.toAbsolutePath().getParent());
     }
 
     public Duration timeout() {
@@ -120,6 +130,9 @@ public record ClientPlan(
                 ACK_WAIT_SECONDS,
                 random.nextInt(3)));
         plans.add(batchWorker());
+        if (hasJetStream) {
+            plans.addAll(BridgePlan.subscribersOf(this));
+        }
         if (isBehindLink && number == 1) {
             plans.add(witness());
         }

@@ -1,5 +1,7 @@
 package io.stanchion.chaos.workload;
 
+import java.util.concurrent.CountDownLatch;
+import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterException;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -50,18 +52,30 @@ public final class ClientProcess implements AutoCloseable {
         return new ClientProcess(plan.name(), builder.start());
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     /** Waits until the client prints this answer. */
     public void awaitAnswer(String wanted, Duration limit) throws InterruptedException {
+        if (!tryAwaitAnswer(wanted, limit)) {
+            throw new ClusterException(name + " did not say " + wanted + " within " + limit.toSeconds() + " s");
+        }
+    }
+
+    /** Returns false when the time is over. The client must then get no further request. */
+    private boolean tryAwaitAnswer(String wanted, Duration limit) throws InterruptedException {
         CompletableFuture<String> answer =
                 CompletableFuture.supplyAsync(this::readAnswer, task -> new Thread(task, name + "-answer").start());
-        try {
-            String said = answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-            if (!said.equals(wanted)) {
-                throw new ClusterException(name + " said \"" + said + "\" instead of " + wanted);
-            }
-        } catch (ExecutionException | TimeoutException e) {
-            throw new ClusterException(name + " did not say " + wanted + " within " + limit.toSeconds() + " s", e);
+        CountDownLatch answered = new CountDownLatch(1);
+        var unused = answer.thenRun(answered::countDown);
+        if (!Await.tryBlocking(limit, answered::await)) {
+            return false;
         }
+        if (!answer.join().equals(wanted)) {
+            throw new ClusterException(name + " said \"" + answer.join() + "\" instead of " + wanted);
+        }
+        return true;
     }
 
     private String readAnswer() {
@@ -82,6 +96,20 @@ public final class ClientProcess implements AutoCloseable {
         send("drain");
     }
 
+    /** Waits until all clients have reached {@link Quiescence}. Returns false when the time is over. */
+    public static boolean tryAwaitRest(List<ClientProcess> clients, Duration limit)
+            throws IOException, InterruptedException {
+        for (ClientProcess client : clients) {
+            client.send("rest");
+        }
+        for (ClientProcess client : clients) {
+            if (!client.tryAwaitAnswer("resting", limit)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private void send(String order) throws IOException {
         orders.write(order + "\n");
         orders.flush();
@@ -99,7 +127,7 @@ public final class ClientProcess implements AutoCloseable {
         } catch (IOException e) {
             process.destroyForcibly(); // it is gone, or as good as gone
         }
-        if (!process.waitFor(QUIT_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!Await.tryBlocking(QUIT_LIMIT, process::waitFor)) {
             process.destroyForcibly();
         }
     }

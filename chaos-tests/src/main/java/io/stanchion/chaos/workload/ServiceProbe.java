@@ -1,5 +1,7 @@
 package io.stanchion.chaos.workload;
 
+import java.util.function.BooleanSupplier;
+import io.stanchion.chaos.cluster.Await;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;
@@ -17,7 +19,7 @@ public final class ServiceProbe {
     /** Repeats the request, because it may get lost. Returns true at the first answer, and false when the time is over. */
     public static boolean tryAwaitAnswer(String url, String clusterId, Duration limit)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
+        BooleanSupplier isOver = Await.deadline(limit);
         Connection probe = Nats.connect(Connections.options("probe", List.of(url))
                 .connectionTimeout(Duration.ofSeconds(10))
                 .noNoResponders()
@@ -25,7 +27,7 @@ public final class ServiceProbe {
         try {
             Subscription answers = probe.subscribe(probe.createInbox());
             Message answer = null;
-            while (answer == null && System.nanoTime() - deadline < 0) {
+            while (answer == null && !isOver.getAsBoolean()) {
                 probe.publish("_STAN.discover." + clusterId, answers.getSubject(), new byte[0]);
                 answer = answers.nextMessage(INTERVAL);
             }

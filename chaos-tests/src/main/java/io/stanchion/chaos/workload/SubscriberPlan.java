@@ -48,9 +48,14 @@ public record SubscriberPlan(
         return "dead_letters: [{ durable: " + REJECTING + ", max_deliveries: " + deliveriesMax + " }]";
     }
 
+    /** Whether the rule of {@link #deadLetters} applies to this subscriber. */
+    public boolean hasDeadLetters() {
+        return durable.equals(REJECTING);
+    }
+
     /** Whether this subscriber never acknowledges the message, however often it comes. */
     public boolean refuses(long sequence) {
-        return durable.equals(REJECTING) && sequence % REFUSED_PART == 0;
+        return hasDeadLetters() && sequence % REFUSED_PART == 0;
     }
 
     /** How long this subscriber delays an ack at this time of the wall clock. All members of its group pause together. */
@@ -61,6 +66,11 @@ public record SubscriberPlan(
     /** Whether new messages must arrive in ascending order. A message that was prefetched for another member may come later. */
     public boolean isOrdered() {
         return !isGroup() || maxInFlight > DeliveryPath.SMALL_WINDOW_MAX;
+    }
+
+    /** Whether this is a member of the queue group that also has members of JetStream. */
+    public boolean isShared() {
+        return isGroup() && channel.equals(BridgePlan.CHANNEL);
     }
 
     public boolean isDurable() {

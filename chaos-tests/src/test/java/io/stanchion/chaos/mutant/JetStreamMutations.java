@@ -1,5 +1,6 @@
 package io.stanchion.chaos.mutant;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.node.calls.LeaderWork;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -45,6 +46,16 @@ final class JetStreamMutations {
         @SuppressWarnings("UnusedVariable") // what is assigned to it is returned
         static void exit(@Advice.Return(readOnly = false) ApiError error) {
             error = null;
+        }
+    }
+
+    /** What NATS Streaming publishes to a view is stored twice in its stream. */
+    static final class RepeatRun {
+        private RepeatRun() {}
+
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(readOnly = false) ByteString run) {
+            run = ByteString.copyFrom(run.concat(run).toByteArray());
         }
     }
 

@@ -143,7 +143,15 @@ enum Mutant {
             "kill-leader",
             1,
             300,
-            "stream-deduplication");
+            "stream-deduplication"),
+    VIEW_STORES_TWICE(
+            "io.stanchion.proto.StreamRecords",
+            "withSubject",
+            JetStreamMutations.RepeatRun.class,
+            "kill-leader",
+            1,
+            300,
+            "bridge-sequences");
 
     final String className;
     final String method;

@@ -2,6 +2,7 @@ package io.stanchion.chaos.profile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.chaos.history.Stall;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
@@ -36,6 +37,14 @@ class PausesTest {
         History history = History.of(List.of(ack(1.0), fault(2.0, "SIGKILL a"), fault(7.0, FaultLog.HEALED)));
 
         assertThat(Pauses.of(history)).containsExactly(5000L);
+    }
+
+    @Test
+    void shouldLeaveOutAStallOfTheClient() {
+        Event stall = new Stall(2_000_000_000L, 6_000_000_000L, 4_000_000_000L).toEvent("client");
+        History history = History.of(List.of(fault(2.0, "SIGSTOP"), stall, ack(6.5), fault(6.5, FaultLog.HEALED)));
+
+        assertThat(Pauses.of(history)).containsExactly(500L);
     }
 
     private static Event fault(double seconds, String what) {

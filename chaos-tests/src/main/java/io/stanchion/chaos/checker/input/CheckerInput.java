@@ -23,7 +23,8 @@ public record CheckerInput(
         Limits limits,
         Duration pauseMax,
         Publishes publishes,
-        Subscriptions subscriptions) {
+        Subscriptions subscriptions,
+        Stalls stalls) {
     public static CheckerInput of(
             History history,
             List<NodeStore> stores,
@@ -41,6 +42,7 @@ public record CheckerInput(
                 limits,
                 pauseMax,
                 Publishes.of(history),
-                Subscriptions.of(history));
+                Subscriptions.of(history),
+ Stalls.of(history));
     }
 }

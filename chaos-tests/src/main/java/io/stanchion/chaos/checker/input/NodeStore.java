@@ -1,5 +1,9 @@
 package io.stanchion.chaos.checker.input;
 
+import com.google.protobuf.ByteString;
+import java.util.function.BiPredicate;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.chaos.workload.BridgePlan;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nats.streaming.protobuf.MsgProto;
 import io.stanchion.chaos.workload.LogFiller;
@@ -24,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one node has on its own disk, read while the node is down: no data can come from another node.
  *
- * @param channels without those for dead letters, which hold copies of messages
+ * @param channels without those for dead letters, which hold copies of messages; each subject of the viewed stream is a channel
  * @param streams those of JetStream, with the messages that are not removed
  * @param deadLetters in the order of their channels
  */
@@ -84,10 +88,10 @@ public record NodeStore(
             MachineState state = store.machine();
             digest = new StoredDigest(store.position().index(), state.digest());
             for (Channel channel : state.channels()) {
-                if (channel.name().equals(LogFiller.CHANNEL)) {
+                if (channel.name().equals(LogFiller.CHANNEL) || channel.isView()) {
                     continue;
                 }
-                StoredChannel stored = read(store, channel, sequence -> true);
+                StoredChannel stored = read(store, channel, (sequence, record) -> true);
                 if (channel.name().startsWith(DEAD)) {
                     deadLetters.addAll(stored.messages());
                 } else {
@@ -95,7 +99,12 @@ public record NodeStore(
                 }
             }
             for (Stream stream : state.streams().all()) {
-                streams.put(stream.config().getName(), read(store, stream.channel(), stream.content()::contains));
+                streams.put(stream.config().getName(), read(store, stream.channel(), (sequence, record) -> stream.content().contains(sequence)));
+                if (stream.config().getName().equals(BridgePlan.VIEWED_STREAM)) {
+                    for (String subject : List.of(BridgePlan.VIEW, BridgePlan.BESIDE_VIEW)) {
+                        channels.put(subject, read(store, stream.channel(), (sequence, record) -> hasSubject(record, subject)));
+                    }
+                }
             }
         }
         if (fault.get() != null) {
@@ -104,17 +113,18 @@ public record NodeStore(
         return new NodeStore(node, channels, streams, deadLetters, digest);
     }
 
-    /** @param isPresent a run may still hold messages that were removed from a stream */
-    private static StoredChannel read(Store store, Channel channel, LongPredicate isPresent) {
+    private static boolean hasSubject(ByteString record, String subject) {
+        return StreamRecords.parse(record).subject().toStringUtf8().equals(subject);
+    }
+
+    /** @param isWanted takes a sequence and its record; a run may still hold messages that were removed from a stream */
+    private static StoredChannel read(Store store, Channel channel, BiPredicate<Long, ByteString> isWanted) {
         List<StoredMessage> messages = new ArrayList<>();
-        store.runs()
-                .read(
-                        channel.id(),
-                        channel.first(),
-                        channel.last(),
-                        (sequence, timestamp, record) -> messages.add(
-                                new StoredMessage(sequence, timestamp, record.size(), stampOf(record.toByteArray()))));
-        messages.removeIf(message -> !isPresent.test(message.sequence()));
+        store.runs().read(channel.id(), channel.first(), channel.last(), (sequence, timestamp, record) -> {
+            if (isWanted.test(sequence, record)) {
+                messages.add(new StoredMessage(sequence, timestamp, record.size(), stampOf(record.toByteArray())));
+            }
+        });
         return new StoredChannel(channel.first(), channel.last(), messages);
     }
 

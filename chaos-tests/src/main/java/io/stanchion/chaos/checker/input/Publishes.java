@@ -1,5 +1,6 @@
 package io.stanchion.chaos.checker.input;
 
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The outcome of each publish, by its stamp. */
+/** The outcome of each publish to a channel, by its stamp. The channels of the bridge also get publishes of JetStream. */
 public final class Publishes {
     private final Map<MessageStamp, Publish> byStamp = new LinkedHashMap<>();
 
@@ -23,6 +24,11 @@ public final class Publishes {
             MessageStamp stamp, Event invoked, @Nullable Event ended) {
         public boolean isAcknowledged() {
             return ended != null && ended.phase() == Phase.OK;
+        }
+
+        /** Unlike JetStream's, the publishes of NATS Streaming leave their writer in order, and take one path through a link. */
+        public boolean isOfStreaming() {
+            return invoked.action() == Action.PUBLISH;
         }
 
         public boolean isRefused() {
@@ -43,7 +49,7 @@ public final class Publishes {
 
     static Publishes of(History history) {
         Publishes publishes = new Publishes();
-        history.select(event -> event.action() == Action.PUBLISH).forEach(publishes::add);
+        history.select(event -> event.action() == Action.PUBLISH || (event.action() == Action.STREAM_PUBLISH && BridgePlan.SUBJECTS.contains(event.channel()))).forEach(publishes::add);
         return publishes;
     }
 
@@ -58,6 +64,12 @@ public final class Publishes {
 
     public @Nullable Publish of(MessageStamp stamp) {
         return byStamp.get(stamp);
+    }
+
+    /** When the message of a delivery was published; the time of the delivery if it never was. */
+    public long invokedNanosOf(Event delivery) {
+        Publish publish = of(new MessageStamp(delivery.writer(), delivery.counter(), delivery.channel()));
+        return (publish == null ? delivery : publish.invoked()).nanos();
     }
 
     public Collection<Publish> all() {

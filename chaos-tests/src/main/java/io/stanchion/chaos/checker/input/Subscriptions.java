@@ -1,5 +1,7 @@
 package io.stanchion.chaos.checker.input;
 
+import io.stanchion.chaos.workload.BridgePlan;
+import java.util.concurrent.TimeUnit;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
@@ -12,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The subscriptions in a history, with their deliveries. */
+/** The subscriptions in a history, with their deliveries. All pulls from the shared queue group count as one member, whose acks are left out. */
 public final class Subscriptions {
     private static final String INCARNATION = " life ";
 
@@ -52,6 +54,10 @@ public final class Subscriptions {
             return stateKey;
         }
 
+        public long ackWaitNanos() {
+            return TimeUnit.SECONDS.toNanos(plan.ackWaitSeconds());
+        }
+
         public Event asked() {
             return asked;
         }
@@ -62,7 +68,7 @@ public final class Subscriptions {
 
         public List<Event> deliveries() {
             return traffic.stream()
-                    .filter(event -> event.action() == Action.DELIVER)
+                    .filter(event -> event.action() != Action.ACK)
                     .toList();
         }
 
@@ -89,6 +95,14 @@ public final class Subscriptions {
                 Subscription known = byParty.get(event.party());
                 if (known != null) {
                     known.traffic.add(event);
+                }
+            }
+            case STREAM_DELIVER -> {
+                if (event.party().equals(BridgePlan.SHARED_CONSUMER)) {
+                    SubscriberPlan plan = BridgePlan.member(event.party());
+                    byParty.computeIfAbsent(event.party(), party -> new Subscription(plan, memoryOf(plan, event), event))
+                            .traffic
+                            .add(event);
                 }
             }
             case UNSUBSCRIBE, CLOSE -> end(event);

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.checker.jetstream;
 
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
@@ -18,7 +19,7 @@ final class Drain {
     /** The highest sequence of a stream that was acknowledged before this phase. Every consumer must reach it. */
     static long lastSequenceBefore(CheckerInput input, String stream) {
         return acknowledgedBefore(input, Action.STREAM_PUBLISH)
-                .filter(publish -> publish.invoked().channel().equals(stream))
+                .filter(publish -> BridgePlan.streamOf(publish.invoked().channel()).equals(stream))
                 .mapToLong(Operation::sequence)
                 .max()
                 .orElse(0);

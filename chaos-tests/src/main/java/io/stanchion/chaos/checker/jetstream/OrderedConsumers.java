@@ -1,5 +1,6 @@
 package io.stanchion.chaos.checker.jetstream;
 
+import io.stanchion.chaos.workload.jetstream.OrderedPlan;
 import io.stanchion.chaos.checker.Checker;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
@@ -13,20 +14,32 @@ import java.util.stream.IntStream;
 
 /** An ordered consumer sees each message of its stream once and in order. */
 final class OrderedConsumers implements Checker {
+    private final String name;
+    private final List<OrderedPlan> consumers;
+
+    OrderedConsumers() {
+        this("ordered-consumer", OrderedPlan.OF_LOG);
+    }
+
+    OrderedConsumers(String name, List<OrderedPlan> consumers) {
+        this.name = name;
+        this.consumers = consumers;
+    }
+
     @Override
     public String name() {
-        return "ordered-consumer";
+        return name;
     }
 
     @Override
     public List<Finding> check(CheckerInput input) {
-        return IntStream.range(0, ClientPlan.PROCESSES)
-                .mapToObj(process -> check(ConsumerPlan.orderedOf(process), input))
+        return consumers.stream()
+.map(consumer -> check(consumer.name(), consumer.stream(), input))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    private Optional<Finding> check(String consumer, CheckerInput input) {
+    private Optional<Finding> check(String consumer, String stream, CheckerInput input) {
         List<Event> deliveries =
                 input.history().select(event -> event.party().equals(consumer)).toList();
         for (int i = 0; i < deliveries.size(); i++) {
@@ -38,7 +51,7 @@ final class OrderedConsumers implements Checker {
             }
         }
         int count = deliveries.size();
-        long last = Drain.lastSequenceBefore(input, Streams.LOG);
+        long last = Drain.lastSequenceBefore(input, stream);
         if (Drain.isOver(input) && count < last) {
             return Optional.of(new Finding(
                     name(),

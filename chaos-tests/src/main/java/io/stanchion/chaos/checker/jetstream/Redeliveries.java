@@ -23,9 +23,21 @@ import java.util.Map;
  * deliveries have no such bound, because a stalled link releases old deliveries late.
  */
 final class Redeliveries implements Checker {
+    private final String name;
+    private final List<ConsumerPlan> consumers;
+
+    Redeliveries() {
+        this("consumer-redeliveries", ConsumerPlan.all());
+    }
+
+    Redeliveries(String name, List<ConsumerPlan> consumers) {
+        this.name = name;
+        this.consumers = consumers;
+    }
+
     @Override
     public String name() {
-        return "consumer-redeliveries";
+        return name;
     }
 
     @Override
@@ -37,7 +49,7 @@ final class Redeliveries implements Checker {
                     .forEach(publish -> publishNanos.putIfAbsent(Operation.stampOf(publish), publish.nanos()));
         }
         List<Finding> findings = new ArrayList<>();
-        ConsumerPlan.all().forEach(consumer -> check(consumer, input.history(), publishNanos, findings));
+        consumers.forEach(consumer -> check(consumer, input.history(), publishNanos, findings));
         return findings;
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.chaos.checker.jetstream;
 
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.checker.Checker;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A stream has one order. In all PubAcks, deliveries and stores, a message has one sequence and a sequence has one message. Each such message was
- * published and not refused. A message that was acknowledged before another was first sent has the lower sequence.
+ * published and not refused. A message that was acknowledged before another was first sent has the lower sequence. In the streams of the
+ * bridge, this holds across both protocols.
  */
 final class StreamSequences implements Checker {
     /** Somebody has seen this message at this sequence. */
@@ -32,17 +34,29 @@ final class StreamSequences implements Checker {
         }
     }
 
+    private final String name;
+    private final List<String> streams;
+
+    StreamSequences() {
+        this("stream-sequences", List.of(Streams.LOG, Streams.JOBS));
+    }
+
+    StreamSequences(String name, List<String> streams) {
+        this.name = name;
+        this.streams = streams;
+    }
+
     @Override
     public String name() {
-        return "stream-sequences";
+        return name;
     }
 
     @Override
     public List<Finding> check(CheckerInput input) {
         List<Finding> findings = new ArrayList<>();
-        for (String stream : List.of(Streams.LOG, Streams.JOBS)) {
-            List<Operation> publishes = Operation.allOf(input.history(), Action.STREAM_PUBLISH).stream()
-                    .filter(publish -> publish.stamp().channel().equals(stream))
+        for (String stream : streams) {
+            List<Operation> publishes = Operation.allOf(input.history(), Action.STREAM_PUBLISH, Action.PUBLISH).stream()
+                    .filter(publish -> BridgePlan.streamOf(publish.stamp().channel()).equals(stream))
                     .toList();
             NavigableMap<Long, Sighting> bySequence = new TreeMap<>();
             Map<MessageStamp, Sighting> byStamp = new HashMap<>();
@@ -58,14 +72,14 @@ final class StreamSequences implements Checker {
     private static List<Sighting> sightings(CheckerInput input, String stream, List<Operation> publishes) {
         List<Sighting> sightings = new ArrayList<>();
         for (Operation publish : publishes) {
-            if (publish.isOk()) {
+            if (publish.isOk() && publish.invoked().action() == Action.STREAM_PUBLISH) { // only its PubAck has a sequence
                 sightings.add(
                         new Sighting(publish.stamp(), publish.sequence(), "a PubAck", Operation.evidence(publish)));
             }
         }
         input.history()
-                .select(event -> event.action() == Action.STREAM_DELIVER
-                        && event.channel().equals(stream))
+                .select(event -> (event.action() == Action.STREAM_DELIVER || event.action() == Action.DELIVER)
+                        && BridgePlan.streamOf(event.channel()).equals(stream))
                 .forEach(delivery -> sightings.add(new Sighting(
                         Operation.stampOf(delivery), delivery.sequence(), delivery.party(), List.of(delivery))));
         for (NodeStore store : input.stores()) {

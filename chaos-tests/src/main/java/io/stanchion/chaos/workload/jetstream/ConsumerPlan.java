@@ -1,5 +1,6 @@
 package io.stanchion.chaos.workload.jetstream;
 
+import io.stanchion.chaos.workload.BridgePlan;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.stanchion.chaos.workload.ClientPlan;
@@ -20,6 +21,10 @@ public record ConsumerPlan(String name, String stream, int writer) {
     /** All client processes pull from each of these. */
     static final List<ConsumerPlan> PULL = List.of(
             new ConsumerPlan("pull", Streams.LOG, ANY_WRITER), new ConsumerPlan("workers", Streams.JOBS, ANY_WRITER));
+
+    /** The queue group of the bridge. NATS Streaming creates it, so {@link #all} does not have it. */
+    public static final ConsumerPlan SHARED =
+            new ConsumerPlan(BridgePlan.SHARED_CONSUMER, BridgePlan.CHANNEL_STREAM, ANY_WRITER);
 
     private static final Duration ACK_WAIT = Duration.ofSeconds(2);
 
@@ -45,7 +50,7 @@ public record ConsumerPlan(String name, String stream, int writer) {
     }
 
     public boolean isPull() {
-        return PULL.contains(this);
+        return PULL.contains(this) || equals(SHARED);
     }
 
     public boolean matches(MessageStamp message) {

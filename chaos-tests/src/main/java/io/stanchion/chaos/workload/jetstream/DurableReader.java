@@ -2,6 +2,7 @@ package io.stanchion.chaos.workload.jetstream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.nats.client.StreamContext;
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.FetchConsumeOptions;
@@ -59,8 +60,10 @@ final class DurableReader {
 
     /** Creates the consumer unless it exists, and receives until the process exits. */
     void start(Executor threads) throws IOException, JetStreamApiException {
-        ConsumerContext consumer =
-                connection.getStreamContext(plan.stream(), options).createOrUpdateConsumer(plan.toConfiguration());
+        StreamContext stream = connection.getStreamContext(plan.stream(), options);
+        ConsumerContext consumer = plan.equals(ConsumerPlan.SHARED)
+                ? stream.getConsumerContext(plan.name())
+                : stream.createOrUpdateConsumer(plan.toConfiguration());
         if (plan.isPull()) {
             threads.execute(() -> pullForever(consumer));
         } else {
@@ -103,7 +106,7 @@ final class DurableReader {
         recorder.note(
                 Action.STREAM_DELIVER,
                 event -> Recorder.withStampOf(message.getData(), event)
-                        .on(plan.stream(), plan.name())
+                        .on(Streams.channelOf(plan.stream(), message.getSubject()), plan.name())
                         .stored(sequence, pullNanos, isRedelivered));
         int percentile = random.nextInt(100);
         if (isRedelivered || stopped.get() || percentile >= IGNORED_PERCENT + REJECTED_PERCENT) {
@@ -115,7 +118,7 @@ final class DurableReader {
 
     private void acknowledge(Message message, long sequence) {
         UnaryOperator<Event> details =
-                event -> event.on(plan.stream(), plan.name()).atSequence(sequence);
+                event -> event.on(Streams.channelOf(plan.stream(), message.getSubject()), plan.name()).atSequence(sequence);
         if (random.nextBoolean()) {
             recorder.note(Action.STREAM_ACK, details);
             message.ack();

@@ -1,5 +1,12 @@
 package io.stanchion.chaos.workload.jetstream;
 
+import io.nats.client.JetStream;
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.HashMap;
+import java.util.Map;
+import io.stanchion.chaos.workload.BridgePlan;
+import java.util.function.BooleanSupplier;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
@@ -49,7 +56,12 @@ public final class JetStreamWorkload {
     private static final int PUBLISHES_PER_REQUEST = 5;
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
-    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+
+    /** After this many requests, one more publishes to the next of these channels. */
+    private static final int BRIDGE_EVERY = 5;
+
+    private static final List<String> BRIDGE_CYCLE =
+            List.of(BridgePlan.CHANNEL, BridgePlan.VIEW, BridgePlan.CHANNEL, BridgePlan.BESIDE_VIEW);
 
     private final ClientPlan plan;
     private final AtomicBoolean stopped;
@@ -63,12 +75,11 @@ public final class JetStreamWorkload {
     private final JetStreamOptions options;
 
     private final Connection connection;
-    private final StreamPublisher logPublisher;
-    private final StreamPublisher jobPublisher;
+    private final Map<String, StreamPublisher> publishers = new HashMap<>();
     private final KeyValueClient keyValue;
     private final List<KeyValueClient> pinned = new CopyOnWriteArrayList<>();
     private final List<DurableReader> readers = new ArrayList<>();
-    private final AtomicLong lastOrdered = new AtomicLong();
+    private final List<OrderedReader> orderedReaders;
     private final AtomicLong lastWatched = new AtomicLong();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -78,7 +89,12 @@ public final class JetStreamWorkload {
         T run() throws IOException, JetStreamApiException, InterruptedException;
     }
 
-    private JetStreamWorkload(ClientPlan plan, HistoryWriter history, AtomicBoolean stopped)
+    /**
+     * Creates the streams. Waits until the server serves JetStream.
+     *
+     * @param stopped becomes true at the end of the load
+     */
+    public JetStreamWorkload(ClientPlan plan, HistoryWriter history, AtomicBoolean stopped)
             throws IOException, InterruptedException {
         this.plan = plan;
         this.stopped = stopped;
@@ -95,20 +111,22 @@ public final class JetStreamWorkload {
             Streams.create(connection, options);
             return new KeyValueClient(connection, loadOptions, plan.number(), recorder);
         });
-        logPublisher = new StreamPublisher(connection.jetStream(loadOptions), Streams.LOG, plan.number(), recorder);
-        jobPublisher = new StreamPublisher(connection.jetStream(loadOptions), Streams.JOBS, plan.number(), recorder);
+        JetStream jetStream = connection.jetStream(loadOptions);
+        for (String stream : List.of(Streams.LOG, Streams.JOBS)) {
+            publishers.put(stream, new StreamPublisher(jetStream, stream, plan.number(), recorder));
+        }
+        for (String channel : BridgePlan.SUBJECTS) {
+            int writer = BridgePlan.jetStreamWriter(plan.number(), channel);
+            publishers.put(channel, new StreamPublisher(jetStream, channel, writer, recorder));
+        }
+        orderedReaders = Stream.concat(OrderedPlan.OF_LOG.stream(), OrderedPlan.OF_BRIDGE.stream())
+                .filter(consumer -> consumer.process() == plan.number())
+                .map(consumer -> new OrderedReader(consumer, recorder))
+                .toList();
     }
 
-    /**
-     * Creates the streams and consumers, and starts the load. Waits until the server serves JetStream.
-     *
-     * @param stopped becomes true at the end of the load
-     */
-    public static JetStreamWorkload start(ClientPlan plan, HistoryWriter history, AtomicBoolean stopped)
-            throws IOException, InterruptedException {
-        JetStreamWorkload workload = new JetStreamWorkload(plan, history, stopped);
-        workload.startClients();
-        return workload;
+    private StreamPublisher publisherOf(String channel) {
+        return Objects.requireNonNull(publishers.get(channel));
     }
 
     private JetStreamOptions optionsWith(Duration timeout) {
@@ -118,12 +136,18 @@ public final class JetStreamWorkload {
                 .build();
     }
 
-    private void startClients() throws InterruptedException {
+    /** Creates the consumers and starts the load. Call it after the process has subscribed with NATS Streaming. */
+    public void start() throws InterruptedException {
         for (ConsumerPlan consumer : ConsumerPlan.PULL) {
             startReader(consumer);
         }
         startReader(ConsumerPlan.pushTo(plan.number()));
-        untilSuccess(this::subscribeOrdered);
+        if (plan.number() == BridgePlan.PULLING_PROCESS) {
+            startReader(ConsumerPlan.SHARED);
+        }
+        for (OrderedReader reader : orderedReaders) {
+            untilSuccess(() -> reader.subscribe(connection, options));
+        }
         untilSuccess(() -> {
             KeyValueClient watcher = new KeyValueClient(connection, options, plan.number(), recorder);
             watcher.watch(ConsumerPlan.watchOf(plan.number()), lastWatched::set);
@@ -145,32 +169,6 @@ public final class JetStreamWorkload {
         }));
     }
 
-    private Subscription subscribeOrdered() throws IOException, JetStreamApiException {
-        return connection
-                .jetStream(options)
-                .subscribe(
-                        null,
-                        connection.createDispatcher(),
-                        this::onOrdered,
-                        false,
-                        PushSubscribeOptions.builder().stream(Streams.LOG)
-                                .ordered(true)
-                                .configuration(ConsumerConfiguration.builder()
-                                        .flowControl(HEARTBEAT)
-                                        .build())
-                                .build());
-    }
-
-    private void onOrdered(Message message) {
-        long sequence = message.metaData().streamSequence();
-        recorder.note(
-                Action.STREAM_DELIVER,
-                event -> Recorder.withStampOf(message.getData(), event)
-                        .on(Streams.LOG, ConsumerPlan.orderedOf(plan.number()))
-                        .atSequence(sequence));
-        lastOrdered.set(sequence);
-    }
-
     /** Blocks until the node accepts clients, which a standby server may never do. The connection outlasts a pause of the node. */
     private KeyValueClient connectPinned(int index) throws IOException, InterruptedException {
         Connection toOneNode = Nats.connectReconnectOnConnect(
@@ -184,13 +182,14 @@ public final class JetStreamWorkload {
     }
 
     private void requestAll() {
+        StreamPublisher logPublisher = publisherOf(Streams.LOG);
         List<Runnable> cycle = List.of(
                 logPublisher::publishWithId,
                 () -> anyKeyValue().get(anyKey()),
                 () -> anyKeyValue().put(anyKey()),
                 logPublisher::publishWithoutId,
                 () -> anyKeyValue().getAndCompareAndSet(anyKey()),
-                jobPublisher::publishWithoutId,
+                publisherOf(Streams.JOBS)::publishWithoutId,
                 () -> anyKeyValue().get(anyKey()),
                 () -> logPublisher.repeat(random),
                 () -> anyKeyValue().compareAndSet(anyKey()),
@@ -198,6 +197,10 @@ public final class JetStreamWorkload {
         long intervalNanos = TimeUnit.SECONDS.toNanos(PUBLISHES_PER_REQUEST) / plan.perSecond();
         for (int i = 0; !stopped.get(); i++) {
             threads.execute(cycle.get(i % cycle.size()));
+            if (i % BRIDGE_EVERY == 0) {
+                String channel = BRIDGE_CYCLE.get(i / BRIDGE_EVERY % BRIDGE_CYCLE.size());
+                threads.execute(publisherOf(channel)::publishWithoutId);
+            }
             LockSupport.parkNanos(intervalNanos);
         }
     }
@@ -218,8 +221,8 @@ public final class JetStreamWorkload {
      */
     public void drain() {
         Recorder.Request request = recorder.invoke(Action.DRAIN, UnaryOperator.identity());
-        long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
-        while (System.nanoTime() - deadline < 0) {
+        BooleanSupplier isOver = Await.deadline(DRAIN_LIMIT);
+        while (!isOver.getAsBoolean()) {
             if (tryDrain()) {
                 request.append(Phase.OK, UnaryOperator.identity());
                 return;
@@ -229,16 +232,18 @@ public final class JetStreamWorkload {
     }
 
     private boolean tryDrain() {
+        StreamPublisher logPublisher = publisherOf(Streams.LOG);
         logPublisher.publishWithId();
-        long sequence = logPublisher.publishWithoutId();
+        Map<OrderedReader, Long> markers = new HashMap<>();
+        orderedReaders.forEach(reader -> markers.put(reader, publisherOf(reader.channel()).publishWithoutId()));
         long revision = keyValue.put(anyKey());
         return logPublisher.repeatConfirmed(random)
                 && keyValue.get(anyKey())
-                && sequence > 0
+                && !markers.containsValue(0L)
                 && revision > 0
                 && Await.tryUntil(
                         options.getRequestTimeout().dividedBy(2),
-                        () -> lastOrdered.get() >= sequence && lastWatched.get() >= revision && areReadersDone());
+                        () -> markers.entrySet().stream().allMatch(marker -> marker.getKey().lastSequence() >= marker.getValue()) && lastWatched.get() >= revision && areReadersDone());
     }
 
     private boolean areReadersDone() {

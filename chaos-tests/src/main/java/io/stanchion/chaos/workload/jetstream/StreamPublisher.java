@@ -28,16 +28,17 @@ final class StreamPublisher {
     private static final int SMALL_BYTES = 100;
 
     private final JetStream jetStream;
-    private final String stream;
+    private final String channel;
     private final int writer;
     private final Recorder recorder;
     private final AtomicLong counter = new AtomicLong();
     private final Queue<Long> unconfirmed = new ConcurrentLinkedQueue<>();
     private final List<Long> confirmed = new CopyOnWriteArrayList<>();
 
-    StreamPublisher(JetStream jetStream, String stream, int writer, Recorder recorder) {
+    /** @param channel see {@link Streams#channelOf} */
+    StreamPublisher(JetStream jetStream, String channel, int writer, Recorder recorder) {
         this.jetStream = jetStream;
-        this.stream = stream;
+        this.channel = channel;
         this.writer = writer;
         this.recorder = recorder;
     }
@@ -79,13 +80,13 @@ final class StreamPublisher {
     }
 
     private long publish(long number, Headers headers) {
-        byte[] payload = new MessageStamp(writer, number, stream)
+        byte[] payload = new MessageStamp(writer, number, channel)
                 .toPayload(number % LARGE_EVERY == 0 ? LARGE_BYTES : SMALL_BYTES);
         Recorder.Request request = recorder.invoke(
                 Action.STREAM_PUBLISH,
-                event -> event.on(stream, "writer-" + writer).message(writer, number));
+                event -> event.on(channel, "writer-" + writer).message(writer, number));
         try {
-            PublishAck ack = jetStream.publish(Streams.subjectOf(stream, writer), headers, payload);
+            PublishAck ack = jetStream.publish(Streams.subjectOf(channel, writer), headers, payload);
             request.append(
                     Phase.OK,
                     event -> event.atSequence(ack.getSeqno()).withNote(ack.isDuplicate() ? Event.DUPLICATE : ""));

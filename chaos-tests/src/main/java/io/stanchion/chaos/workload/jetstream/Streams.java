@@ -1,5 +1,6 @@
 package io.stanchion.chaos.workload.jetstream;
 
+import io.stanchion.chaos.workload.BridgePlan;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -33,8 +34,13 @@ public final class Streams {
 
     private Streams() {}
 
-    static String subjectOf(String stream, int writer) {
-        return stream + "." + writer;
+    /** The history names a message of the bridge by its subject, and any other message by its stream. */
+    static String channelOf(String stream, String subject) {
+        return BridgePlan.SUBJECTS.contains(subject) ? subject : stream;
+    }
+
+    static String subjectOf(String channel, int writer) {
+        return BridgePlan.SUBJECTS.contains(channel) ? channel : channel + "." + writer;
     }
 
     /** Succeeds also if another client has created them. */
@@ -43,6 +49,10 @@ public final class Streams {
         management.addStream(stream(LOG).duplicateWindow(DUPLICATE_WINDOW).build());
         management.addStream(
                 stream(JOBS).retentionPolicy(RetentionPolicy.WorkQueue).build());
+        management.addStream(StreamConfiguration.builder()
+                .name(BridgePlan.VIEWED_STREAM)
+                .subjects(BridgePlan.VIEW, BridgePlan.BESIDE_VIEW)
+                .build());
         connection
                 .keyValueManagement(KeyValueOptions.builder(options).build())
                 .create(KeyValueConfiguration.builder()

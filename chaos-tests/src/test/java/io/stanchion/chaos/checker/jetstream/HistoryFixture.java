@@ -26,6 +26,7 @@ import java.util.function.UnaryOperator;
 /** Builds a history of the JetStream workload, and the stores of two nodes. Times are in seconds. */
 final class HistoryFixture {
     static final String KEY = "x";
+    static final NodeStore.StoredDigest DIGEST = new NodeStore.StoredDigest(1, new Digest(Digest.VERSION, 1, List.of()));
 
     final List<Event> events = new ArrayList<>();
     final List<StoredMessage> logOfA = new ArrayList<>();
@@ -145,7 +146,7 @@ final class HistoryFixture {
                 Map.of(),
                 Map.of(Streams.LOG, stream(log), Streams.JOBS, stream(jobs)),
                 List.of(),
-                new NodeStore.StoredDigest(1, new Digest(Digest.VERSION, 1, List.of())));
+                DIGEST);
     }
 
     private static NodeStore.StoredChannel stream(List<StoredMessage> messages) {

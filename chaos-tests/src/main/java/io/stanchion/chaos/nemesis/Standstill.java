@@ -1,0 +1,61 @@
+package io.stanchion.chaos.nemesis;
+
+import io.stanchion.chaos.cluster.HostCommand;
+import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.chaos.nemesis.model.FaultDuration;
+import io.stanchion.chaos.nemesis.model.FaultLog;
+import io.stanchion.chaos.nemesis.model.Guarantee;
+import io.stanchion.chaos.nemesis.model.Nemesis;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * SIGSTOP to the clients, alone or together with all nodes. The guarantee stays that of a healthy cluster, so these faults also test that the checkers
+ * take stalls into account. The controller keeps running, because a shell would move it to the background.
+ */
+record Standstill(String name, boolean includesNodes) implements Nemesis {
+    /** Longer than the allowed pause of acks, and mostly longer than the timeout of a request. */
+    private static final long LEAST_MILLIS = 13_000;
+
+    private static final long MOST_MILLIS = 18_000;
+
+    /** Between the returns of two clients, so that some members of a queue group run while others stand still. */
+    private static final long STAGGER_MILLIS_MAX = 2_000;
+
+    static List<Nemesis> variants() {
+        return List.of(new Standstill("stall-clients", false), new Standstill("stall-all", true));
+    }
+
+    @Override
+    public Guarantee guarantee() {
+        return Guarantee.SHORT;
+    }
+
+    @Override
+    public void inject(ProcessCluster cluster, RandomGenerator random, FaultLog faults) throws InterruptedException {
+        List<Long> pids = new ArrayList<>(cluster.clientPids());
+        if (includesNodes) {
+            cluster.nodes().forEach(node -> pids.add(node.pid()));
+        }
+        String targets = includesNodes ? "all clients and nodes" : "all clients";
+        try {
+            faults.record("SIGSTOP " + targets);
+            signal("STOP", pids);
+            FaultDuration.between(LEAST_MILLIS, MOST_MILLIS, random);
+            while (!includesNodes && pids.size() > 1) {
+                signal("CONT", List.of(pids.remove(random.nextInt(pids.size()))));
+                FaultDuration.between(0, STAGGER_MILLIS_MAX, random);
+            }
+        } finally {
+            signal("CONT", pids);
+            faults.record("SIGCONT " + targets);
+        }
+    }
+
+    private static void signal(String name, List<Long> pids) {
+        HostCommand.run(Stream.concat(Stream.of("kill", "-" + name), pids.stream().map(String::valueOf))
+                .toArray(String[]::new));
+    }
+}
