@@ -34,6 +34,7 @@ public final class Nemeses {
         families.put("killed nodes", Kill.variants());
         families.put("rolling restart", List.of(new RollingRestart()));
         families.put("frozen or starved nodes", Pause.variants());
+        families.put("stalled clients or machine", Standstill.variants());
         families.put("partitions", Partition.variants());
         families.put("power cuts", PowerCut.variants());
         families.put("full disks", DiskFull.variants());

@@ -3,6 +3,9 @@ package io.stanchion.chaos.profile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import io.stanchion.chaos.cluster.Directories;
+import io.stanchion.chaos.checker.jetstream.BridgeCheckers;
+import io.stanchion.chaos.nemesis.model.FaultDuration;
+import io.stanchion.chaos.history.StallRecorder;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -47,7 +50,6 @@ final class Round {
     /** Behind a link there is no prefetch. On a busy machine, a subscriber with a window of one then falls far behind. */
     private static final Duration REST_LIMIT_BEHIND_LINK = Duration.ofMinutes(3);
 
-    private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(2);
 
     private final RoundPlan plan;
@@ -85,8 +87,10 @@ final class Round {
 
     /** Returns what the nodes have stored; nothing if the round has ended early. */
     private List<NodeStore> runCluster() throws IOException, InterruptedException {
-        try (HistoryWriter history =
-                        new HistoryWriter(settings.directory().resolve("controller" + History.SUFFIX), "controller");
+        StallRecorder stalls = StallRecorder.start(settings.directory(), History.CONTROLLER);
+        try (stalls;
+ HistoryWriter history =
+                        new HistoryWriter(settings.directory().resolve(History.CONTROLLER + History.SUFFIX), History.CONTROLLER);
                 ProcessCluster cluster = ProcessCluster.startFor(
                         requirements.andSettings(
                                 limits().toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
@@ -236,6 +240,7 @@ final class Round {
                     settings.clientTimeoutSeconds())));
         }
         for (ClientProcess client : clients) {
+            cluster.addClient(client.pid());
             client.awaitAnswer("ready", settings.readyMax());
         }
     }
@@ -255,9 +260,8 @@ final class Round {
         for (ClientProcess client : clients) {
             client.awaitAnswer("drained", JetStreamWorkload.DRAIN_LIMIT.plus(settings.readyMax()));
         }
-        Quiescence quiescence = new Quiescence(settings.directory(), REST_NANOS);
         Duration limit = cluster.isLinked() ? REST_LIMIT_BEHIND_LINK : REST_LIMIT;
-        if (!Await.tryUntil(limit, quiescence::isReached)) {
+        if (!ClientProcess.tryAwaitRest(clients, limit)) {
             findings.add(new Finding(
                     "rest",
                     "deliveries went on for " + limit.toSeconds() + " s after the last publish was answered",
@@ -361,6 +365,7 @@ final class Round {
         findings.addAll(Checkers.check(input));
         if (hasJetStream()) {
             findings.addAll(JetStreamCheckers.check(input));
+            findings.addAll(BridgeCheckers.check(input));
         }
         endPhase("checks");
         return Verdict.of(settings, input.history(), findings, !stores.isEmpty(), String.join(", ", times));
@@ -404,7 +409,7 @@ final class Round {
     }
 
     /** Lets the clients run for a while; there is no event to wait for. */
-    private static void pass(Duration time) {
-        Await.tryUntil(time, () -> false);
+    private static void pass(Duration time) throws InterruptedException {
+        FaultDuration.millis(time.toMillis());
     }
 }

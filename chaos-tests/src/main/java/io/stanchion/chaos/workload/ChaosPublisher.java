@@ -77,8 +77,8 @@ final class ChaosPublisher {
     }
 
     /** Earlier publishes may be lost, but none is still on its way, because they keep their order. */
-    boolean isLastAcknowledged() {
-        return lastAcknowledged.get() == counter.get();
+    boolean isLastAnswered() {
+        return isSettled() || lastAcknowledged.get() == counter.get();
     }
 
     /** Returns a condition that holds once a publish from now on was acknowledged. */
