@@ -368,6 +368,7 @@ final class Round {
             findings.addAll(BridgeCheckers.check(input));
         }
         endPhase("checks");
+        times.add("lost in stalls " + Math.round(input.stalls().lostNanosMax() / 1e9) + " s");
         return Verdict.of(settings, input.history(), findings, !stores.isEmpty(), String.join(", ", times));
     }
 
