@@ -25,6 +25,9 @@ public final class ClientErrors implements Checker {
     /** The streaming library gives up a session after three pings without an answer, one every 5 s. */
     private static final long SESSION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    /** A node refuses a request that has waited this long. */
+    private static final long SERVER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(25);
+
     /** The ping interval and the connect timeout of the clients. */
     private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -88,8 +91,7 @@ public final class ClientErrors implements Checker {
             return input.stalls().lostNanos(ended.process(), from, ended.nanos()) >= SESSION_TIMEOUT_NANOS / 3;
         }
         return invoked != null
-                && (ended.phase() == Phase.INFO || ended.note().contains("timeout"))
-                && ended.nanos() - invoked.nanos() >= pauseMaxNanos
+                && ended.nanos() - invoked.nanos() >= (ended.phase() == Phase.FAIL ? SERVER_TIMEOUT_NANOS : pauseMaxNanos)
                 && input.stalls().runningNanos(ended.process(), invoked.nanos(), ended.nanos()) < pauseMaxNanos;
     }
 

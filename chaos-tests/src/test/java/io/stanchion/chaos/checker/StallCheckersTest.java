@@ -63,7 +63,15 @@ class StallCheckersTest {
     }
 
     @Test
-    void shouldExcuseNoRefusalAndNoImmediateError() {
+    void shouldExcuseTheRefusalOfARequestThatHasWaitedInAStalledNode() {
+        add(publish(12, Phase.INVOKE, 11), publish(42, Phase.FAIL, 11).withNote("node is not the leader"));
+
+        assertFound(new ClientErrors(), machine(13, 23));
+        assertExcused(new ClientErrors(), machine(13, 41));
+    }
+
+    @Test
+    void shouldExcuseNoErrorThatComesBeforeATimeout() {
         add(publish(12, Phase.INVOKE, 11), publish(27, Phase.FAIL, 11).withNote("stan: invalid publish request"));
         add(publish(12, Phase.INVOKE, 12), publish(15, Phase.INFO, 12));
 
