@@ -40,9 +40,16 @@
     <test.jvm.options>-Xmx1536m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options}</test.jvm.options>
     <test.jdk.options/>
     <test.jvms>2</test.jvms>
+    <!-- The methods of a class with @Execution(CONCURRENT) run side by side. Their number does not depend on the machine, because they wait. -->
+    <test.concurrency>
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.config.strategy = fixed
+      junit.jupiter.execution.parallel.config.fixed.parallelism = 6
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 6
+    </test.concurrency>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-    <skipped.file>${maven.multiModuleProjectDirectory}/target/skipped-tests/${maven.build.timestamp}.txt</skipped.file>
+    <build.log>${maven.multiModuleProjectDirectory}/target/test-times/${maven.build.timestamp}.txt</build.log>
     <skipped.fail>false</skipped.fail>
     <!-- Which release archives are packed: "none", "host" or "all". -->
     <archives>host</archives>
@@ -470,7 +477,10 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>
               <!-- What hangs shall fail, with a name. -->
-              <configurationParameters>junit.jupiter.execution.timeout.testable.method.default = 3 m</configurationParameters>
+              <configurationParameters>
+                junit.jupiter.execution.timeout.testable.method.default = 3 m
+                ${test.concurrency}
+              </configurationParameters>
             </properties>
             <forkCount>${test.jvms}</forkCount>
             <runOrder>alphabetical</runOrder>
@@ -478,7 +488,8 @@
             <systemPropertyVariables>
               <suite.selected>${suite.selected}</suite.selected>
               <seeds.fresh>${seeds.fresh}</seeds.fresh>
-              <skipped.file>${skipped.file}</skipped.file>
+              <build.log>${build.log}</build.log>
+              <build.module>${project.artifactId}</build.module>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -494,6 +505,7 @@
               <configurationParameters>
                 junit.jupiter.execution.timeout.testable.method.default = 8 m
                 junit.jupiter.extensions.autodetection.enabled = true
+                ${test.concurrency}
               </configurationParameters>
             </properties>
             <forkCount>${test.jvms}</forkCount>
@@ -502,7 +514,8 @@
             <systemPropertyVariables>
               <suite.selected>${suite.selected}</suite.selected>
               <seeds.fresh>${seeds.fresh}</seeds.fresh>
-              <skipped.file>${skipped.file}</skipped.file>
+              <build.log>${build.log}</build.log>
+              <build.module>${project.artifactId}</build.module>
               <jetstream.servers>${jetstream.servers}</jetstream.servers>
             </systemPropertyVariables>
             <environmentVariables>
@@ -576,14 +589,55 @@
       </properties>
     </profile>
 
+    <!-- Tests record their results, and the module chaos-tests ends the build with a report. See chaos-tests/README.md. -->
     <profile>
       <id>soak</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>soak</value>
+        </property>
+      </activation>
       <properties>
-        <excludedGroups>previous-release</excludedGroups>
-        <seeds.fresh>3</seeds.fresh>
-        <jetstream.servers>single,follower,reference</jetstream.servers>
-        <archives>all</archives>
+        <maven.test.failure.ignore>true</maven.test.failure.ignore>
+        <seeds.fresh>2</seeds.fresh>
+        <fuzz.seconds>20</fuzz.seconds>
+        <shard>1/1</shard>
+        <soak.directory>${maven.multiModuleProjectDirectory}/soak-results</soak.directory>
+        <archives>none</archives>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <shard>${shard}</shard>
+                  <fuzz.seconds>${fuzz.seconds}</fuzz.seconds>
+                  <soak.directory>${soak.directory}</soak.directory>
+                  <soak.checkout>${maven.multiModuleProjectDirectory}</soak.checkout>
+                  <soak.revisions>${maven.multiModuleProjectDirectory}/target/soak-revisions/${maven.build.timestamp}.txt</soak.revisions>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <shard>${shard}</shard>
+                  <fuzz.seconds>${fuzz.seconds}</fuzz.seconds>
+                  <soak.directory>${soak.directory}</soak.directory>
+                  <soak.checkout>${maven.multiModuleProjectDirectory}</soak.checkout>
+                  <soak.revisions>${maven.multiModuleProjectDirectory}/target/soak-revisions/${maven.build.timestamp}.txt</soak.revisions>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <!-- As in the launcher: without these flags, each test JVM warns about Netty, Protobuf and RocksDB. -->
     <profile>

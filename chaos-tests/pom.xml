@@ -136,34 +136,22 @@
               </target>
             </configuration>
           </execution>
-          <!-- This module is built last, so these end "mvn test" and "mvn verify". -->
+          <!-- This module is built last, so this ends "mvn verify". -->
           <execution>
-            <id>skipped-unit-tests</id>
-            <phase>test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <ant antfile="${project.basedir}/testkit/skipped-tests.xml">
-                  <property name="list" location="${skipped.file}"/>
-                  <property name="strict" value="${skipped.fail}"/>
-                </ant>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>skipped-tests</id>
+            <id>summary</id>
             <phase>verify</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
               <target>
-                <ant antfile="${project.basedir}/testkit/skipped-tests.xml">
-                  <property name="list" location="${skipped.file}"/>
-                  <property name="strict" value="${skipped.fail}"/>
-                </ant>
+                <java classname="io.stanchion.testkit.BuildSummary" classpath="${io.stanchion:testkit:jar}" fork="true" failonerror="true" taskname="tests">
+                  <arg value="${build.log}"/>
+                  <arg value="${suite}"/>
+                  <arg value="${maven.build.timestamp}"/>
+                  <arg value="${maven.build.timestamp.format}"/>
+                  <arg value="${skipped.fail}"/>
+                </java>
               </target>
             </configuration>
           </execution>
@@ -183,4 +171,45 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The soak ignores test failures. This step fails if a case has failed, also in an earlier run, or has no result. -->
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>soak</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>soak-report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${project.basedir}/../deploy/bin/stanchion" dir="${project.basedir}/.." failonerror="true" taskname="soak">
+                      <arg line="chaos report"/>
+                      <arg value="--records=${soak.directory}"/>
+                      <arg value="--shard=${shard}"/>
+                      <env key="STANCHION_JAVA" value="${java.home}/bin/java"/>
+                      <env key="STANCHION_BUILD" value="off"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
