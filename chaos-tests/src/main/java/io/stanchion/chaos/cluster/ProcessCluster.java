@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import java.util.Map;
 import io.stanchion.node.cli.command.ClusterCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -34,6 +35,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final AtomicBoolean kept = new AtomicBoolean();
     private final AtomicBoolean cleaned = new AtomicBoolean();
     private final ClusterPlan plan;
+    private final List<Long> clientPids = new ArrayList<>();
 
     public ProcessCluster(ClusterPlan plan) {
         this(HostResources.none(plan));
@@ -74,8 +76,14 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** A running cluster in a new temporary directory, with the setup that a fault requires. */
     public static ProcessCluster startFor(ClusterRequirements needs, ClusterVariant variant) {
+        return startFor(needs, variant, Map.of());
+    }
+
+    /** @param environment further variables for the nodes */
+    public static ProcessCluster startFor(ClusterRequirements needs, ClusterVariant variant, Map<String, String> environment) {
         Leftovers.sweep();
         ClusterPlan plan = ClusterPlan.ofSize(newDirectory(Leftovers.directoryPrefix()), needs.nodes())
+                .withEnvironment(environment)
                 .withClusterSettings(COMPARE_OFTEN)
                 .withStreamingSettings(needs.settings().toArray(String[]::new));
         if (needs.has(ClusterRequirements.Part.SHARED_STORE)) {
@@ -153,6 +161,15 @@ public final class ProcessCluster implements AutoCloseable {
 
     public List<NodeProcess> nodes() {
         return nodes;
+    }
+
+    /** Makes a client process a possible target of faults. */
+    public void addClient(long pid) {
+        clientPids.add(pid);
+    }
+
+    public List<Long> clientPids() {
+        return List.copyOf(clientPids);
     }
 
     public NodeProcess node(String id) {
