@@ -7,7 +7,7 @@ import io.stanchion.testkit.ReferenceServer.Version;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Soak
+@InSuite(Suite.REFERENCE)
 class ReferenceServerTest {
     @ParameterizedTest
     @EnumSource(Version.class)
