@@ -31,7 +31,7 @@
     <maven.build.timestamp.format>yyyyMMdd-HHmmss.SSSZ</maven.build.timestamp.format>
 
     <!-- The test tiers are described in CONTRIBUTING.md. -->
-    <excludedGroups>soak,previous-release</excludedGroups>
+    <excludedGroups>soak</excludedGroups>
     <suite>gate</suite>
     <suite.selected>${suite}</suite.selected>
     <seeds.fresh>0</seeds.fresh>
@@ -592,7 +592,7 @@
     <profile>
       <id>soak</id>
       <properties>
-        <excludedGroups>previous-release</excludedGroups>
+        <excludedGroups/>
         <seeds.fresh>3</seeds.fresh>
         <jetstream.servers>single,follower,reference</jetstream.servers>
         <archives>all</archives>

@@ -65,6 +65,13 @@
       <artifactId>testkit</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.stanchion</groupId>
+      <artifactId>node-sql</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- The release must be built first. Nodes run from it, so none of its jars is needed here. -->
       <groupId>io.stanchion</groupId>
       <artifactId>deploy</artifactId>

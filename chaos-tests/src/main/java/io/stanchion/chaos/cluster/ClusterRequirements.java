@@ -1,6 +1,7 @@
 package io.stanchion.chaos.cluster;
 
 import io.stanchion.testkit.LinkKind;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -16,10 +18,14 @@ import java.util.stream.Stream;
  * @param nodes how many nodes at least
  * @param parts what the machine has to provide
  * @param settings lines for the {@code streaming} block of each node's configuration
+ * @param launcher finds the program with which the nodes start for the first time
  */
-public record ClusterRequirements(int nodes, Set<Part> parts, List<String> settings) {
+public record ClusterRequirements(int nodes, Set<Part> parts, List<String> settings, Supplier<Path> launcher) {
     /** Clients behind a link reach the JetStream of the nodes by this domain. */
     public static final String JETSTREAM_DOMAIN = "chaos";
+
+    /** The setting with which the data is in an SQL database. */
+    public static final String SQL_STORE = "store: SQL";
 
     /** Three processes on loopback. */
     public static final ClusterRequirements PLAIN = of();
@@ -80,27 +86,32 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
     public static ClusterRequirements of(Part... parts) {
         Set<Part> wanted = EnumSet.noneOf(Part.class);
         wanted.addAll(List.of(parts));
-        return new ClusterRequirements(3, wanted, List.of());
+        return new ClusterRequirements(3, wanted, List.of(), Installation::launcher);
     }
 
     public ClusterRequirements ofSize(int size) {
-        return new ClusterRequirements(size, parts, settings);
+        return new ClusterRequirements(size, parts, settings, launcher);
     }
 
-    /** With JetStream, unless the nodes have routes to a nats-server: they refuse that combination. */
+    /** With another build of the program. */
+    public ClusterRequirements startedBy(Supplier<Path> other) {
+        return new ClusterRequirements(nodes, parts, settings, other);
+    }
+
+    /** With JetStream, unless the nodes have routes to a nats-server or an SQL store: they refuse these combinations. */
     public ClusterRequirements andJetStreamIfPossible() {
-        if (has(Part.ROUTE)) {
+        if (has(Part.ROUTE) || settings.contains(SQL_STORE)) {
             return this;
         }
         Set<Part> wanted = EnumSet.of(Part.JETSTREAM);
         wanted.addAll(parts);
-        return new ClusterRequirements(nodes, wanted, settings);
+        return new ClusterRequirements(nodes, wanted, settings, launcher);
     }
 
     /** With these settings after its own. */
     public ClusterRequirements andSettings(String... lines) {
         return new ClusterRequirements(
-                nodes, parts, Stream.concat(settings.stream(), Stream.of(lines)).toList());
+                nodes, parts, Stream.concat(settings.stream(), Stream.of(lines)).toList(), launcher);
     }
 
     boolean hasNetworks() {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -81,8 +82,10 @@ public final class ProcessCluster implements AutoCloseable {
         if (needs.has(ClusterRequirements.Part.SHARED_STORE)) {
             plan = plan.withSharedStore();
         }
-        return started(
-                new ProcessCluster(HostResources.make(variant.satisfying(needs).applyTo(plan), needs)));
+        ProcessCluster cluster =
+                new ProcessCluster(HostResources.make(variant.satisfying(needs).applyTo(plan), needs));
+        cluster.nodes.forEach(node -> node.change(needs.launcher().get(), Map.of()));
+        return started(cluster);
     }
 
     public static Path newDirectory(String prefix) {

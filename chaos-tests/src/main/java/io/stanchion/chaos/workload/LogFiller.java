@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
  * Messages on a separate channel without subscribers: they make the Raft log so long that its beginning is purged.
  */
 public final class LogFiller {
-    /** The checkers ignore this channel. */
+    /** The checkers ignore the channels whose names begin with this one. */
     public static final String CHANNEL = "ballast";
 
     private static final int MESSAGES = 160;

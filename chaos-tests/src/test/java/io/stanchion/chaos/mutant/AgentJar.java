@@ -13,11 +13,11 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
 /** A jar with the agent, and the class that replaces the server's class. */
-final class AgentJar {
+public final class AgentJar {
     private AgentJar() {}
 
     /** Returns the option with which a JVM of the server runs the broken class. */
-    static String optionFor(Path directory, String className, byte[] broken) throws IOException {
+    public static String optionFor(Path directory, String className, byte[] broken) throws IOException {
         Manifest manifest = new Manifest();
         Attributes attributes = manifest.getMainAttributes();
         attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");

@@ -12,7 +12,7 @@ import net.bytebuddy.dynamic.DynamicType;
 import net.bytebuddy.pool.TypePool;
 
 /** Breaks classes of the server without loading them. */
-final class Weaver {
+public final class Weaver {
     private static final ClassFileLocator CLASSES = ClassFileLocator.ForClassLoader.of(Weaver.class.getClassLoader());
 
     private Weaver() {}
@@ -27,7 +27,7 @@ final class Weaver {
     }
 
     /** The same with several methods. */
-    static byte[] weave(String className, Map<String, Class<?>> advices) throws IOException {
+    public static byte[] weave(String className, Map<String, Class<?>> advices) throws IOException {
         TypeDescription type = TypePool.Default.of(CLASSES).describe(className).resolve();
         DynamicType.Builder<?> builder = new ByteBuddy().redefine(type, CLASSES);
         for (Map.Entry<String, Class<?>> each : advices.entrySet()) {

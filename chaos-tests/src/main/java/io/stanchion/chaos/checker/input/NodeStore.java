@@ -12,6 +12,7 @@ import io.stanchion.raftsm.model.stream.Stream;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,8 @@ public record NodeStore(
     }
 
     /**
-     * Reads the data directory of a node that was stopped gracefully, so that its database has caught up with its log.
+     * Reads the data directory of a node that was stopped gracefully, so that its database has caught up with its log. Of a node with an SQL
+     * store, reads the cache.
      */
     public static NodeStore read(String node, Path dataDirectory) throws IOException {
         AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
@@ -80,11 +82,13 @@ public record NodeStore(
         Map<String, StoredChannel> streams = new TreeMap<>();
         List<StoredMessage> deadLetters = new ArrayList<>();
         StoredDigest digest;
-        try (Store store = Store.open(dataDirectory, StoreSettings.defaults(), Encryption.off(), fault::set)) {
+        Path sqlCache = dataDirectory.resolve("sql-cache");
+        Path directory = Files.isDirectory(sqlCache) ? sqlCache : dataDirectory;
+        try (Store store = Store.open(directory, StoreSettings.defaults(), Encryption.off(), fault::set)) {
             MachineState state = store.machine();
             digest = new StoredDigest(store.position().index(), state.digest());
             for (Channel channel : state.channels()) {
-                if (channel.name().equals(LogFiller.CHANNEL)) {
+                if (channel.name().startsWith(LogFiller.CHANNEL)) {
                     continue;
                 }
                 StoredChannel stored = read(store, channel, sequence -> true);

@@ -1,25 +1,22 @@
-package io.stanchion.chaos.mutant;
+package io.stanchion.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.chaos.cluster.ClusterPlan;
 import io.stanchion.chaos.cluster.Installation;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
-import io.stanchion.chaos.workload.DurableSubscriber;
-import io.stanchion.chaos.workload.NumberedPayload;
-import io.stanchion.chaos.workload.PublishLedger;
-import io.stanchion.chaos.workload.Publisher;
-import io.stanchion.chaos.workload.StreamingSession;
+import io.stanchion.chaos.mutant.AgentJar;
+import io.stanchion.chaos.mutant.Weaver;
 import io.stanchion.node.cli.command.AdminCommand;
 import io.stanchion.proto.command.CommandProto.CommandCase;
 import io.stanchion.raftsm.model.version.FeatureLevel;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
-import io.stanchion.testkit.Soak;
+import io.stanchion.testkit.Suite;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.ConnectException;
@@ -30,24 +27,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import net.bytebuddy.asm.Advice;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Nodes of two versions run together while an operator upgrades one after the other. */
-@Soak
-class RollingUpgradeIT {
+/**
+ * A feature waits until all nodes know its level. The baseline may have the same level as this build, so an agent imitates versions with other
+ * levels.
+ */
+@InSuite(Suite.UPGRADE)
+class FeatureLevelIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final int PER_SECOND = 200;
-
-    /** The directory with an installation of the last release. */
-    private static final String PREVIOUS = System.getProperty("previous", "");
 
     @TempDir
     private Path directory;
@@ -146,49 +138,6 @@ class RollingUpgradeIT {
         await().atMost(LIMIT)
                 .ignoreException(ConnectException.class)
                 .untilAsserted(() -> new Socket(a.host(), leafPort).close());
-    }
-
-    @Test
-    @Tag("previous-release")
-    void shouldUpgradeFromTheLastReleaseWithoutAnybodyNoticing() throws Exception {
-        assumeThat(PREVIOUS).as("no -Dprevious=DIR").isNotEmpty();
-        cluster.nodes().forEach(node -> node.change(Path.of(PREVIOUS, "bin", "stanchion"), Map.of()));
-        cluster.startAll();
-        cluster.awaitReady(LIMIT);
-        AtomicBoolean isDone = new AtomicBoolean();
-        try (StreamingSession session =
-                        StreamingSession.open(cluster.clusterId(), "publisher", cluster.urlsFrom(b), LIMIT);
-                DurableSubscriber subscriber = DurableSubscriber.open(new DurableSubscriber.Settings(
-                        cluster.clusterId(), "subscriber", cluster.urlsFrom(c), "orders", "d", 100, LIMIT))) {
-            Publisher publisher = new Publisher(session.streaming(), "orders", new NumberedPayload(128, 1));
-            PublishLedger ledger = publisher.ledger();
-            CompletableFuture<Void> publishing = CompletableFuture.runAsync(() -> publishUntil(isDone, publisher));
-
-            cluster.nodes().forEach(node -> restart(node, Map.of()));
-
-            isDone.set(true);
-            publishing.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-            await().atMost(LIMIT).until(ledger::isSettled);
-            assertThat(ledger.failures()).isEmpty();
-            await().atMost(LIMIT)
-                    .until(() ->
-                            subscriber.record().missing(ledger.acknowledged()).isEmpty());
-            assertThat(subscriber.record().totals().violations()).isEmpty();
-        }
-        long index = a.monitor().equalIndex();
-        await().atMost(LIMIT)
-                .until(() ->
-                        cluster.nodes().stream().allMatch(node -> node.monitor().equalIndex() > index));
-    }
-
-    private static void publishUntil(AtomicBoolean isDone, Publisher publisher) {
-        try {
-            while (!isDone.get()) {
-                publisher.publish(PER_SECOND / 10, PER_SECOND);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** With the present version, changed by the environment. */

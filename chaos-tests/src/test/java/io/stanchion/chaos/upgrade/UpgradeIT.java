@@ -1,0 +1,188 @@
+package io.stanchion.chaos.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stanchion.chaos.cluster.ClusterException;
+import io.stanchion.chaos.cluster.ClusterRequirements;
+import io.stanchion.chaos.cluster.Directories;
+import io.stanchion.chaos.cluster.NodeProcess;
+import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.chaos.nemesis.model.Fault;
+import io.stanchion.chaos.nemesis.model.FaultLog;
+import io.stanchion.chaos.nemesis.model.Guarantee;
+import io.stanchion.chaos.nemesis.model.Targets;
+import io.stanchion.chaos.profile.SingleRound;
+import io.stanchion.chaos.workload.LogFiller;
+import io.stanchion.node.cli.command.CheckUpgradeCommand;
+import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.TestDatabase;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import picocli.CommandLine;
+
+/**
+ * Each test is a chaos round whose nodes start with the baseline, and whose fault is the upgrade to this build. So the usual clients run all the
+ * time, and the usual checkers judge their history and the disks.
+ */
+@InSuite(Suite.UPGRADE)
+@Execution(ExecutionMode.CONCURRENT)
+class UpgradeIT {
+    /** So that the filler messages cause snapshots, and the beginning of the log is purged. */
+    private static final String SHORT_LOG = "raft_log_budget: 64MB";
+
+    private static final ClusterRequirements PAIR =
+            ClusterRequirements.of(ClusterRequirements.Part.SHARED_STORE).ofSize(2);
+
+    private static Build baseline;
+    private static Build current;
+
+    /** The steps of one upgrade. */
+    @FunctionalInterface
+    private interface Procedure {
+        void run(Operator operator, NodeProcess leader) throws Exception;
+    }
+
+    @BeforeAll
+    static void build() throws Exception {
+        baseline = Build.baseline();
+        current = Build.current();
+        assertThat(baseline.jars()).isNotEqualTo(current.jars());
+    }
+
+    @Test
+    void shouldUpgradeAClusterNodeByNodeWithoutAnErrorAtAnyClient() throws Exception {
+        ClusterRequirements needs = ClusterRequirements.PLAIN.andSettings(SHORT_LOG);
+        play("upgrade-cluster", Targets.LEADER, needs, Guarantee.SILENT, (operator, last) -> {
+            NodeProcess first = operator.cluster().followersOf(last).get(0);
+            NodeProcess second = operator.cluster().followersOf(last).get(1);
+            IdleData inSnapshot = IdleData.write(operator.cluster(), "snapshot");
+            operator.purgeLog();
+            IdleData inLog = IdleData.write(operator.cluster(), "log");
+
+            operator.stop(first);
+            assertThat(checkUpgrade(first)).contains("can read");
+            operator.start(first, current);
+            operator.serveWithLeader(last, baseline);
+            operator.serveWithLeader(first, current);
+
+            // There is a way back until the last node is upgraded.
+            operator.restart(first, baseline);
+            operator.serveWithLeader(last, baseline);
+
+            // An empty node of this build copies the database of the baseline.
+            operator.stop(first);
+            Directories.delete(first.dataDirectory());
+            operator.start(first, current);
+            operator.serveWithLeader(first, current);
+            assertThat(Files.readString(first.logFile())).contains("pulled a checkpoint");
+
+            operator.restart(second, current);
+            operator.serveWithLeader(second, current);
+            operator.serveWithLeader(last, baseline);
+
+            operator.restart(last, current);
+            operator.serveWithLeader(last, current);
+            inSnapshot.verify();
+            inLog.verify();
+        });
+    }
+
+    @Test
+    void shouldUpgradeAStandbyPairAndReplayTheLogOfTheBaseline() throws Exception {
+        play("upgrade-standby", Targets.ACTIVE, PAIR.andSettings(SHORT_LOG), Guarantee.LONG, (operator, active) -> {
+            NodeProcess standby = operator.cluster().followersOf(active).get(0);
+            IdleData inSnapshot = IdleData.write(operator.cluster(), "snapshot");
+            operator.purgeLog();
+            IdleData inLog = IdleData.write(operator.cluster(), "log");
+
+            operator.restart(standby, current);
+            operator.serveWithActive(active, baseline);
+
+            // A graceful stop would flush the database, and leave no entries to replay.
+            operator.kill(active);
+            operator.serveWithActive(standby, current);
+            inSnapshot.verify();
+            inLog.verify();
+
+            operator.start(active, current);
+            operator.stop(standby);
+            operator.serveWithActive(active, current);
+            operator.start(standby, current);
+        });
+    }
+
+    /** An SQL store has no JetStream. */
+    @Test
+    void shouldUpgradeAnSqlStoreWithItsCacheAndFromTheDatabaseAlone() throws Exception {
+        TestDatabase database = TestDatabase.create(Dialect.POSTGRES);
+        ClusterRequirements needs = PAIR.andSettings(
+                ClusterRequirements.SQL_STORE,
+                "sql { driver: %s, source: \"%s\" }".formatted(database.driver(), database.source()));
+        play("upgrade-sql", Targets.ACTIVE, needs, Guarantee.LONG, (operator, active) -> {
+            NodeProcess standby = operator.cluster().followersOf(active).get(0);
+            IdleChannel inCache = IdleChannel.write(operator.cluster(), "cache");
+            IdleChannel inDatabase = IdleChannel.write(operator.cluster(), "database");
+
+            operator.restart(standby, current);
+            operator.serveWithActive(active, baseline);
+
+            // Both servers have the same directory, so the standby finds the cache of the baseline.
+            operator.stop(active);
+            operator.serveWithActive(standby, current);
+            inCache.verify();
+
+            operator.stop(standby);
+            Directories.delete(active.dataDirectory());
+            operator.start(active, current);
+            operator.serveWithActive(active, current);
+            inDatabase.verify();
+            operator.start(standby, current);
+        });
+    }
+
+    private static void play(
+            String name, Targets leader, ClusterRequirements needs, Guarantee guarantee, Procedure procedure)
+            throws Exception {
+        Fault.Injection injection = (chosen, cluster, random, faults) -> {
+            cluster.nodes().forEach(baseline::assertRuns);
+            procedure.run(new Operator(cluster, faults), chosen.get(0));
+            cluster.nodes().forEach(current::assertRuns);
+        };
+        SingleRound.assertPasses(new Fault(name, leader, needs.startedBy(baseline::launcher), guarantee, injection));
+    }
+
+    private static String checkUpgrade(NodeProcess stopped) {
+        StringWriter said = new StringWriter();
+        PrintWriter out = new PrintWriter(said, true);
+        int status = new CommandLine(new CheckUpgradeCommand())
+                .setOut(out)
+                .setErr(out)
+                .execute(stopped.dataDirectory().toString());
+        assertThat(status).as(said.toString()).isZero();
+        return said.toString();
+    }
+
+    /** Idle data of both protocols. */
+    private record IdleData(IdleChannel channel, IdleStream stream) {
+        static IdleData write(ProcessCluster cluster, String name) throws Exception {
+            return new IdleData(IdleChannel.write(cluster, name), IdleStream.write(cluster, name));
+        }
+
+        void verify() throws Exception {
+            channel.verify();
+            stream.verify();
+        }
+    }
+}
