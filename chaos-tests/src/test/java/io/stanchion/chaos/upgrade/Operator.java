@@ -16,7 +16,7 @@ import org.awaitility.core.ConditionFactory;
 
 /** The steps of an upgrade under load. Each step goes into the history of the round. */
 record Operator(ProcessCluster cluster, FaultLog faults) {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** Each combination of builds serves at least this many publishes of the load. */
     private static final int PUBLISHES_PER_STEP = 300;

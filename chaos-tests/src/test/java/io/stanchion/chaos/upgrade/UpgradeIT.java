@@ -13,7 +13,14 @@ import io.stanchion.chaos.nemesis.model.Fault;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.nemesis.model.Targets;
-import io.stanchion.chaos.profile.SingleRound;
+import io.stanchion.chaos.profile.RoundPlan;
+import io.stanchion.chaos.profile.RoundSettings;
+import io.stanchion.chaos.profile.Rounds;
+import io.stanchion.chaos.profile.Verdict;
+import io.stanchion.chaos.cluster.ClusterVariant;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import io.stanchion.chaos.workload.LogFiller;
 import io.stanchion.node.cli.command.CheckUpgradeCommand;
 import io.stanchion.node.sql.Dialect;
@@ -39,6 +46,13 @@ import picocli.CommandLine;
 @InSuite(Suite.UPGRADE)
 @Execution(ExecutionMode.CONCURRENT)
 class UpgradeIT {
+    private static final long SEED = 1;
+
+    /** Half the load and twice the pause of the soak, because three rounds run side by side. */
+    private static final int PER_SECOND = 150;
+
+    private static final Duration PAUSE_MAX = RoundSettings.PAUSE_MAX.multipliedBy(2);
+
     /** So that the filler messages cause snapshots, and the beginning of the log is purged. */
     private static final String SHORT_LOG = "raft_log_budget: 64MB";
 
@@ -160,7 +174,18 @@ class UpgradeIT {
             procedure.run(new Operator(cluster, faults), chosen.get(0));
             cluster.nodes().forEach(current::assertRuns);
         };
-        SingleRound.assertPasses(new Fault(name, leader, needs.startedBy(baseline::launcher), guarantee, injection));
+        Fault upgrade = new Fault(name, leader, needs.startedBy(baseline::launcher), guarantee, injection);
+        RoundPlan plan = new RoundPlan(List.of(upgrade), SEED, Duration.ZERO, ClusterVariant.PLAIN);
+        RoundSettings settings =
+                new RoundSettings(plan, PER_SECOND, PAUSE_MAX, Operator.LIMIT, Map.of(), Path.of("target", "chaos-report"));
+        List<Verdict> verdicts = new CopyOnWriteArrayList<>();
+
+        Rounds.play(List.of(settings), verdicts::add);
+
+        assertThat(verdicts).singleElement().satisfies(verdict -> assertThat(verdict.findings())
+                .as("findings; histories and logs are in %s", settings.directory())
+                .map(finding -> finding.checker() + ": " + finding.what())
+                .isEmpty());
     }
 
     private static String checkUpgrade(NodeProcess stopped) {
