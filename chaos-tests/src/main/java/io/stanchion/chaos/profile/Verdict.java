@@ -1,5 +1,6 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.checker.input.Stalls;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.history.Action;
@@ -28,6 +29,7 @@ public record Verdict(RoundSettings settings, List<Finding> findings, List<SoakR
     static final String DELIVERED = "delivered";
     static final String JETSTREAM_REQUESTS = "jetstream-requests";
     static final String PAUSE_MILLIS = "pause-millis";
+    static final String STALLED_MILLIS = "stalled-millis";
 
     /** A broken server causes thousands of findings, and one checker must not hide those of the others. */
     private static final int REPORTED_PER_CHECKER_MAX = 3;
@@ -92,7 +94,8 @@ public record Verdict(RoundSettings settings, List<Finding> findings, List<SoakR
                 history.select(event -> event.action().isJetStream() && event.phase() == Phase.OK)
                         .count(),
                 PAUSE_MILLIS,
-                Pauses.of(history).stream().mapToLong(Long::longValue).max().orElse(0));
+                Pauses.of(history).stream().mapToLong(Long::longValue).max().orElse(0),
+ STALLED_MILLIS, TimeUnit.NANOSECONDS.toMillis(Stalls.of(history).lostNanosMax()));
     }
 
     private static String describe(List<Finding> findings, RoundSettings settings, History history) {
@@ -138,7 +141,7 @@ public record Verdict(RoundSettings settings, List<Finding> findings, List<SoakR
             lines.add("  " + result.name() + " " + result.outcome().label() + " in " + result.figure(SoakResult.SECONDS)
                     + " s: " + result.figure(ACKNOWLEDGED) + " publishes acknowledged, " + result.figure(DELIVERED)
                     + " delivered, " + result.figure(JETSTREAM_REQUESTS) + " JetStream requests, longest pause "
-                    + result.figure(PAUSE_MILLIS) + " ms");
+                    + result.figure(PAUSE_MILLIS) + " ms, stalled for " + result.figure(STALLED_MILLIS) + " ms");
             if (result.outcome() == Outcome.FAILED) {
                 result.detail().lines().forEach(line -> lines.add("    " + line));
             }
