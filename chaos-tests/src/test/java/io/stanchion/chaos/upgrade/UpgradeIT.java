@@ -33,6 +33,8 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import io.stanchion.chaos.cluster.NodeException;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -170,9 +172,13 @@ class UpgradeIT {
             String name, Targets leader, ClusterRequirements needs, Guarantee guarantee, Procedure procedure)
             throws Exception {
         Fault.Injection injection = (chosen, cluster, random, faults) -> {
+            try {
             cluster.nodes().forEach(baseline::assertRuns);
             procedure.run(new Operator(cluster, faults), chosen.get(0));
             cluster.nodes().forEach(current::assertRuns);
+            } catch (AssertionError | ConditionTimeoutException e) {
+                throw new NodeException(String.valueOf(e.getMessage()), e); // so that the checkers still judge the history
+            }
         };
         Fault upgrade = new Fault(name, leader, needs.startedBy(baseline::launcher), guarantee, injection);
         RoundPlan plan = new RoundPlan(List.of(upgrade), SEED, Duration.ZERO, ClusterVariant.PLAIN);
