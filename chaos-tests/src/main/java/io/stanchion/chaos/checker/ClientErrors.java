@@ -1,5 +1,6 @@
 package io.stanchion.chaos.checker;
 
+import java.util.concurrent.TimeUnit;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
