@@ -179,10 +179,10 @@ final class SoakReport {
         }
         lines.addAll(List.of("", "## The faults", ""));
         lines.add("Each fault was injected once. The pause is the longest time without a publish acknowledgement. It includes faults that leave"
-                + " no majority.");
+                + " no majority, but not the [stalls](README.md#stalls) of the machine or the clients.");
         lines.add("");
-        lines.add("| faults | passed | acknowledged publishes | deliveries | JetStream requests | longest pause |");
-        lines.add("| --- | ---: | ---: | ---: | ---: | --- |");
+        lines.add("| faults | passed | acknowledged publishes | deliveries | JetStream requests | stalled | longest pause |");
+        lines.add("| --- | ---: | ---: | ---: | ---: | ---: | --- |");
         for (Map.Entry<String, List<Nemesis>> family : Nemeses.byFamily().entrySet()) {
             List<String> names = family.getValue().stream().map(Nemesis::name).toList();
             lines.add(faultRow(
@@ -206,6 +206,7 @@ final class SoakReport {
                 sum(results, Verdict.ACKNOWLEDGED),
                 sum(results, Verdict.DELIVERED),
                 sum(results, Verdict.JETSTREAM_REQUESTS),
+ sum(results, Verdict.STALLED_MILLIS) / 1000 + " s",
                 pause);
     }
 
