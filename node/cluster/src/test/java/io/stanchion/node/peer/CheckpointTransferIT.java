@@ -3,7 +3,6 @@ package io.stanchion.node.peer;
 import static io.stanchion.node.peer.MeshCluster.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Server;
@@ -37,10 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
 
 /** A checkpoint's way from the leader's database to another node. */
-@Execution(CONCURRENT)
 class CheckpointTransferIT {
     private static final LogPosition END = new LogPosition(3, 20);
     private static final int CHUNK_BYTES = 256 << 10;

@@ -2,7 +2,6 @@ package io.stanchion.node.peer.mesh;
 
 import static io.stanchion.node.peer.MeshCluster.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -31,10 +30,8 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
 
 /** The test plays the peer, and reads what the link sends. */
-@Execution(CONCURRENT)
 class MeshLinkIT {
     private static final MessagePage PAGE = new MessagePage(
             Subject.of("inbox"), "onetwo".getBytes(StandardCharsets.UTF_8), new int[] {3, 3, 6}, Term.of(7), null);

@@ -1,7 +1,6 @@
 package io.stanchion.node.peer.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
@@ -18,10 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
 
 /** The mesh carries the interest and the messages of leaf nodes, with their origin. */
-@Execution(CONCURRENT)
 class MeshOriginIT {
     private final MeshCluster cluster = new MeshCluster();
     private MeshNode a;

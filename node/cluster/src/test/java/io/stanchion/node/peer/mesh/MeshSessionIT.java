@@ -1,7 +1,6 @@
 package io.stanchion.node.peer.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -31,10 +30,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
 
 /** What a peer's streams do to a node, frame by frame. */
-@Execution(CONCURRENT)
 class MeshSessionIT {
     private final Accounts accounts = new Accounts();
     private final Router router = accounts.global().router();

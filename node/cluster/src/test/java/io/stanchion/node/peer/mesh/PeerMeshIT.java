@@ -3,7 +3,6 @@ package io.stanchion.node.peer.mesh;
 import static io.stanchion.node.peer.MeshCluster.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -36,9 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
 
-@Execution(CONCURRENT)
 class PeerMeshIT {
     private final MeshCluster cluster = new MeshCluster();
     private MeshNode a;

@@ -2,7 +2,6 @@ package io.stanchion.node.peer.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.net.ClientAddresses;
@@ -28,10 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
 
 /** What a node asks of another over gRPC, besides the mesh. */
-@Execution(CONCURRENT)
 class PeerServerIT {
     private static final Member SELF = Member.newBuilder().setNodeId("known").build();
 
