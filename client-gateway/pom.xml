@@ -115,8 +115,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Netty reports each buffer that was forgotten; LeakDetectorExtension turns the reports into failures. -->
-          <!-- With C2, because it alone has intrinsics for cryptography. -->
-          <argLine>${test.jvm.options} -XX:TieredStopAtLevel=4 -Dio.netty.leakDetection.level=paranoid</argLine>
+          <!-- A report shows where the buffer was allocated. For its last uses as well, raise targetRecords. -->
+          <argLine>${test.jvm.options} -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
         </configuration>
       </plugin>
     </plugins>

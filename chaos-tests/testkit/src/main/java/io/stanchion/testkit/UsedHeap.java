@@ -3,7 +3,7 @@ package io.stanchion.testkit;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 
-/** Measures the heap. Other threads of the JVM add noise, so only {@link Soak} tests assert the result. */
+/** Measures the heap. Other threads of the JVM add noise, so only tests in {@link Suite#RESOURCES} assert the result. */
 public final class UsedHeap {
     private UsedHeap() {}
 

@@ -15,6 +15,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
+import java.util.HashMap;
+import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -27,10 +29,11 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A fresh key with a self-signed certificate, and its files. */
+/** A key with a self-signed certificate, and its files. A name has the same key in all tests of a JVM, because a new one takes a second. */
 public final class TestKeys {
     private static final char[] PASSWORD = "changeit".toCharArray();
     private static final int RSA_2048_HEAD_BYTES = 26;
+    private static final Map<String, KeyPair> PAIRS = new HashMap<>();
 
     private final KeyStore store;
     private final Path directory;
@@ -43,9 +46,7 @@ public final class TestKeys {
     }
 
     public static TestKeys generate(Path directory, String name, String host) throws Exception {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(2048);
-        KeyPair pair = generator.generateKeyPair();
+        KeyPair pair = pairOf(name);
         X500Principal subject = new X500Principal("CN=" + name);
         Instant now = Instant.now();
         X509CertificateHolder signed = new JcaX509v3CertificateBuilder(
@@ -66,6 +67,15 @@ public final class TestKeys {
             new JcaX509CertificateConverter().getCertificate(signed)
         });
         return new TestKeys(store, directory, name);
+    }
+
+    private static synchronized KeyPair pairOf(String name) throws GeneralSecurityException {
+        if (!PAIRS.containsKey(name)) {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+            generator.initialize(2048);
+            PAIRS.put(name, generator.generateKeyPair());
+        }
+        return PAIRS.get(name);
     }
 
     public String certificateFile() throws IOException, GeneralSecurityException {
