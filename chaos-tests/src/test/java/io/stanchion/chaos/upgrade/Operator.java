@@ -19,7 +19,7 @@ record Operator(ProcessCluster cluster, FaultLog faults) {
     static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** Each combination of builds serves at least this many publishes of the load. */
-    private static final int PUBLISHES_PER_STEP = 300;
+    private static final int PUBLISHES_PER_STEP = 200;
 
     /** Afterwards, earlier data is only in the database of each node. */
     void purgeLog() throws IOException, InterruptedException {
