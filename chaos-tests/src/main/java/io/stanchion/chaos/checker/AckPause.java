@@ -1,15 +1,15 @@
 package io.stanchion.chaos.checker;
 
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** While a majority is available, some request of a kind succeeds every few seconds. The time that a waiting client has lost in stalls does not count. */
 public final class AckPause implements Checker {

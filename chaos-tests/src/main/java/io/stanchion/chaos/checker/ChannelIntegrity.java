@@ -1,12 +1,12 @@
 package io.stanchion.chaos.checker;
 
-import io.stanchion.chaos.workload.BridgePlan;
-import io.stanchion.chaos.history.History;
-import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.NodeStore.StoredChannel;
 import io.stanchion.chaos.checker.input.StoredMessage;
+import io.stanchion.chaos.history.Action;
+import io.stanchion.chaos.history.History;
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,8 +95,10 @@ public final class ChannelIntegrity implements Checker {
         return input.history()
                 .select(event -> event.action() != Action.STALL)
                 .findFirst()
-                .map(any -> any.nanos() + TimeUnit.MILLISECONDS.toNanos(input.stopTimes().asked() - any.wallMillis()))
-                .map(stop -> input.stalls().lostNanos(History.CONTROLLER, stop - TimeUnit.MILLISECONDS.toNanos(millis), stop))
+                .map(any -> any.nanos()
+                        + TimeUnit.MILLISECONDS.toNanos(input.stopTimes().asked() - any.wallMillis()))
+                .map(stop -> input.stalls()
+                        .lostNanos(History.CONTROLLER, stop - TimeUnit.MILLISECONDS.toNanos(millis), stop))
                 .map(TimeUnit.NANOSECONDS::toMillis)
                 .orElse(0L);
     }

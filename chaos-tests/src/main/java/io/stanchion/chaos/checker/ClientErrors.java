@@ -1,6 +1,5 @@
 package io.stanchion.chaos.checker;
 
-import java.util.concurrent.TimeUnit;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,9 @@ public final class ClientErrors implements Checker {
                 open.put(operation, event);
             } else {
                 Event invoked = event.operation() > 0 ? open.remove(operation) : null;
-                if (isError(event) && !timedOutInStall(invoked, event, input) && !wasLost(invoked, event, input, disconnects, outages)) {
+                if (isError(event)
+                        && !timedOutInStall(invoked, event, input)
+                        && !wasLost(invoked, event, input, disconnects, outages)) {
                     String how = event.action() + " ended in " + event.phase() + ": " + event.note();
                     findings.add(finding(how, invoked, event));
                 }
@@ -92,7 +94,8 @@ public final class ClientErrors implements Checker {
             return input.stalls().lostNanos(ended.process(), from, ended.nanos()) >= SESSION_TIMEOUT_NANOS / 3;
         }
         return invoked != null
-                && ended.nanos() - invoked.nanos() >= (ended.phase() == Phase.FAIL ? SERVER_TIMEOUT_NANOS : pauseMaxNanos)
+                && ended.nanos() - invoked.nanos()
+                        >= (ended.phase() == Phase.FAIL ? SERVER_TIMEOUT_NANOS : pauseMaxNanos)
                 && input.stalls().runningNanos(ended.process(), invoked.nanos(), ended.nanos()) < pauseMaxNanos;
     }
 
@@ -106,7 +109,8 @@ public final class ClientErrors implements Checker {
         if (invoked == null || (ended.phase() == Phase.FAIL && !ended.note().contains(StanErrors.OVERTAKEN))) {
             return false;
         }
-        if (input.guarantee() == Guarantee.SILENT && !mayHaveMissedPings(invoked, ended, input)
+        if (input.guarantee() == Guarantee.SILENT
+                && !mayHaveMissedPings(invoked, ended, input)
                 && !ended.process().equals(ClientPlan.MISBEHAVING)) { // which disconnects on purpose
             return false;
         }

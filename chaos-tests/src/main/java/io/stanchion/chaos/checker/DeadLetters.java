@@ -1,15 +1,13 @@
 package io.stanchion.chaos.checker;
 
-import io.stanchion.chaos.checker.input.Publishes.Publish;
-import io.stanchion.chaos.checker.input.Stalls;
-import io.stanchion.chaos.history.Action;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.NodeStore.StoredChannel;
+import io.stanchion.chaos.checker.input.Publishes.Publish;
+import io.stanchion.chaos.checker.input.Stalls;
 import io.stanchion.chaos.checker.input.StoredMessage;
 import io.stanchion.chaos.checker.input.Subscriptions.Subscription;
+import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.workload.MessageStamp;
 import java.util.ArrayList;
@@ -18,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Each message that a subscriber received and never acknowledges has become a dead letter, once, on every node. No
@@ -45,7 +45,11 @@ public final class DeadLetters implements Checker {
                 if (stamp == null || (delivery == null && !stalled.contains(stamp))) {
                     add(findings, store, "dead letter " + stamp + ", which no subscriber refused", List.of());
                 } else if (!letters.add(stamp)) {
-                    add(findings, store, "dead letter " + stamp + " twice", Stream.ofNullable(delivery).toList());
+                    add(
+                            findings,
+                            store,
+                            "dead letter " + stamp + " twice",
+                            Stream.ofNullable(delivery).toList());
                 }
             }
             refused.forEach((stamp, delivery) -> {

@@ -57,12 +57,14 @@ public final class InFlightBound implements Checker {
                 && input.stalls().lostNanos(delivery.process(), from, now.nanos()) >= member.ackWaitNanos() / 2;
     }
 
-    private void checkSubscription(Subscription subscription, Set<Long> moved, long firstKept, CheckerInput input, List<Finding> findings) {
+    private void checkSubscription(
+            Subscription subscription, Set<Long> moved, long firstKept, CheckerInput input, List<Finding> findings) {
         Map<Long, Event> pending = new LinkedHashMap<>();
         for (Event event : subscription.traffic()) {
             if (event.action() == Action.ACK) {
                 pending.remove(event.sequence());
-            } else if (event.action() == Action.DELIVER && !event.flagged()
+            } else if (event.action() == Action.DELIVER
+                    && !event.flagged()
                     && event.sequence() >= firstKept
                     && !moved.contains(event.sequence())
                     && !subscription.plan().refuses(event.sequence())) { // these become dead letters eventually

@@ -1,11 +1,11 @@
 package io.stanchion.chaos.checker;
 
-import io.stanchion.chaos.checker.input.Stalls;
-import io.stanchion.chaos.history.Stall;
 import io.stanchion.chaos.checker.input.CheckerInput;
+import io.stanchion.chaos.checker.input.Stalls;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.history.Stall;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import java.util.ArrayList;

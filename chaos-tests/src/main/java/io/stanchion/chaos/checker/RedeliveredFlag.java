@@ -1,7 +1,7 @@
 package io.stanchion.chaos.checker;
 
-import io.stanchion.chaos.checker.input.Stalls;
 import io.stanchion.chaos.checker.input.CheckerInput;
+import io.stanchion.chaos.checker.input.Stalls;
 import io.stanchion.chaos.checker.input.Subscriptions.Subscription;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
@@ -96,7 +96,8 @@ public final class RedeliveredFlag implements Checker {
         input.subscriptions().byStateKey().values().stream()
                 .filter(subscriptions ->
                         subscriptions.size() == 1 || subscriptions.get(0).plan().isGroup())
-                .filter(subscriptions -> !subscriptions.get(0).plan().isShared()) // a client may give up a pull too early
+                .filter(subscriptions ->
+                        !subscriptions.get(0).plan().isShared()) // a client may give up a pull too early
                 .forEach(subscriptions -> {
                     Set<Long> seen = new HashSet<>();
                     subscriptions.stream()
@@ -105,8 +106,8 @@ public final class RedeliveredFlag implements Checker {
                                     && !event.process().equals(ClientPlan.MISBEHAVING))
                             .sorted(Comparator.comparingLong(Event::nanos))
                             .filter(event -> seen.add(event.sequence()) && event.flagged())
- .filter(event -> !isFlaggedByStall(event, subscriptions.get(0), input))
- .forEach(event -> findings.add(new Finding(
+                            .filter(event -> !isFlaggedByStall(event, subscriptions.get(0), input))
+                            .forEach(event -> findings.add(new Finding(
                                     name(),
                                     event.channel() + " " + event.sequence() + " came to " + event.party()
                                             + " for the first time, with the redelivered flag",
@@ -131,7 +132,9 @@ public final class RedeliveredFlag implements Checker {
                     continue;
                 }
                 Event ack = acknowledged.get(event.sequence());
-                if (ack != null && input.stalls().runningNanos(ack.process(), ack.nanos(), event.nanos()) > SETTLED_NANOS && isWhole(ack, event, disconnects)) {
+                if (ack != null
+                        && input.stalls().runningNanos(ack.process(), ack.nanos(), event.nanos()) > SETTLED_NANOS
+                        && isWhole(ack, event, disconnects)) {
                     findings.add(new Finding(
                             name(),
                             event.channel() + " " + event.sequence() + " came to " + event.party()

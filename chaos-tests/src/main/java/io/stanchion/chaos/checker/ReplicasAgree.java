@@ -1,11 +1,11 @@
 package io.stanchion.chaos.checker;
 
-import io.stanchion.chaos.workload.jetstream.OrderedPlan;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.workload.MessageStamp;
+import io.stanchion.chaos.workload.jetstream.OrderedPlan;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +55,8 @@ public final class ReplicasAgree implements Checker {
     /** The ordered consumers of the bridge show what JetStream makes of a channel. */
     private static boolean hasTimestamp(Event event) {
         return event.action() == Action.DELIVER
-                || OrderedPlan.OF_BRIDGE.stream().anyMatch(consumer -> consumer.name().equals(event.party()));
+                || OrderedPlan.OF_BRIDGE.stream()
+                        .anyMatch(consumer -> consumer.name().equals(event.party()));
     }
 
     private void checkAgreement(

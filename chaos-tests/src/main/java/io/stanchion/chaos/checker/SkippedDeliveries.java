@@ -1,17 +1,17 @@
 package io.stanchion.chaos.checker;
 
-import io.stanchion.chaos.checker.input.StoredMessage;
-import io.stanchion.chaos.workload.MessageStamp;
-import java.util.Set;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.NodeStore.StoredChannel;
+import io.stanchion.chaos.checker.input.StoredMessage;
 import io.stanchion.chaos.checker.input.Subscriptions.Subscription;
 import io.stanchion.chaos.history.Event;
+import io.stanchion.chaos.workload.MessageStamp;
 import io.stanchion.chaos.workload.SubscriberPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -42,7 +42,11 @@ public final class SkippedDeliveries implements Checker {
     }
 
     private void checkDeliveries(
-            String memory, List<Subscription> subscriptions, NodeStore store, Set<MessageStamp> stalled, List<Finding> findings) {
+            String memory,
+            List<Subscription> subscriptions,
+            NodeStore store,
+            Set<MessageStamp> stalled,
+            List<Finding> findings) {
         SubscriberPlan plan = subscriptions.get(0).plan();
         StoredChannel channel = store.channel(plan.channel());
         NavigableSet<Long> seen = new TreeSet<>();

@@ -1,6 +1,5 @@
 package io.stanchion.chaos.cluster;
 
-import java.util.stream.Collectors;
 import io.stanchion.testkit.LinkKind;
 import java.util.EnumSet;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -119,7 +119,9 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         return new ClusterRequirements(
                 nodes,
                 Stream.concat(parts.stream(), other.parts.stream()).collect(Collectors.toSet()),
-                Stream.concat(settings.stream(), other.settings.stream()).distinct().toList());
+                Stream.concat(settings.stream(), other.settings.stream())
+                        .distinct()
+                        .toList());
     }
 
     boolean hasNetworks() {

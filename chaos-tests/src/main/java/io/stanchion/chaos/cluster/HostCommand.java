@@ -1,11 +1,10 @@
 package io.stanchion.chaos.cluster;
 
-import java.time.Duration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Runs Linux administration tools such as {@code ip}, {@code mount} and {@code perl}. */
 public final class HostCommand {

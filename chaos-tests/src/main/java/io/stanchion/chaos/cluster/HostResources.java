@@ -58,7 +58,10 @@ final class HostResources implements AutoCloseable {
     }
 
     String configurationOf(NodePlan node) {
-        return (hasJetStream ? "jetstream { domain: %s, expose: \"%s.>\" }\n".formatted(ClusterRequirements.JETSTREAM_DOMAIN, ClusterRequirements.EXPOSED_PREFIX) : "")
+        return (hasJetStream
+                        ? "jetstream { domain: %s, expose: \"%s.>\" }\n"
+                                .formatted(ClusterRequirements.JETSTREAM_DOMAIN, ClusterRequirements.EXPOSED_PREFIX)
+                        : "")
                 + (linked == null ? "" : linked.links().ofNode(plan.nodes().indexOf(node)))
                 + plan.configurationOf(node);
     }

@@ -1,6 +1,5 @@
 package io.stanchion.chaos.cluster;
 
-import java.util.Map;
 import io.stanchion.node.cli.command.ClusterCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -80,7 +80,8 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** @param environment further variables for the nodes */
-    public static ProcessCluster startFor(ClusterRequirements needs, ClusterVariant variant, Map<String, String> environment) {
+    public static ProcessCluster startFor(
+            ClusterRequirements needs, ClusterVariant variant, Map<String, String> environment) {
         Leftovers.sweep();
         ClusterPlan plan = ClusterPlan.ofSize(newDirectory(Leftovers.directoryPrefix()), needs.nodes())
                 .withEnvironment(environment)

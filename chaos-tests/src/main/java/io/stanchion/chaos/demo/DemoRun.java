@@ -1,10 +1,10 @@
 package io.stanchion.chaos.demo;
 
-import io.stanchion.chaos.history.StallMeter;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.chaos.history.StallMeter;
 import io.stanchion.chaos.workload.DeliveryRecord;
 import io.stanchion.chaos.workload.DurableSubscriber;
 import io.stanchion.chaos.workload.NumberedPayload;

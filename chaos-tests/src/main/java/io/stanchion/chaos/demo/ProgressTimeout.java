@@ -1,7 +1,7 @@
 package io.stanchion.chaos.demo;
 
-import java.util.function.LongSupplier;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**

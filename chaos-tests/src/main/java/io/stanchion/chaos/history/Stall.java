@@ -35,6 +35,7 @@ public record Stall(long fromNanos, long toNanos, long lostNanos) {
     String describe() {
         return isStandstill()
                 ? String.format(Locale.ROOT, "stood still for %.1f s", lostNanos / 1e9)
-                : String.format(Locale.ROOT, "waited for a CPU for %.1f of %.1f s", lostNanos / 1e9, lengthNanos() / 1e9);
+                : String.format(
+                        Locale.ROOT, "waited for a CPU for %.1f of %.1f s", lostNanos / 1e9, lengthNanos() / 1e9);
     }
 }

@@ -1,6 +1,5 @@
 package io.stanchion.chaos.nemesis;
 
-import io.stanchion.chaos.history.StallMeter;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.chaos.cluster.Await;
@@ -8,6 +7,7 @@ import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.NodeException;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.chaos.history.StallMeter;
 import io.stanchion.chaos.nemesis.model.Fault;
 import io.stanchion.chaos.nemesis.model.FaultDuration;
 import io.stanchion.chaos.nemesis.model.FaultLog;
@@ -166,7 +166,8 @@ final class DiskFull {
                         .manualAcks()
                         .ackWait(ACK_WAIT)
                         .build());
-        if (!Await.tryUntil(LIMIT, () -> last.get() != 0 && meter.runningNanos() - last.get() > 3 * ACK_WAIT.toNanos())) {
+        if (!Await.tryUntil(
+                LIMIT, () -> last.get() != 0 && meter.runningNanos() - last.get() > 3 * ACK_WAIT.toNanos())) {
             throw new NodeException("acknowledgements don't count while nothing can be published");
         }
     }

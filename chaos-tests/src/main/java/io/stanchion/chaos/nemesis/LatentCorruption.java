@@ -1,7 +1,7 @@
 package io.stanchion.chaos.nemesis;
 
-import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.Await;
+import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.NodeException;
 import io.stanchion.chaos.cluster.NodeProcess;

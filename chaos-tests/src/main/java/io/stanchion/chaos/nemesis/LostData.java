@@ -1,7 +1,7 @@
 package io.stanchion.chaos.nemesis;
 
-import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.Await;
+import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.cluster.NodeProcess;
@@ -209,7 +209,9 @@ final class LostData {
         Directories.delete(node.dataDirectory());
         faults.record("deleted the data of " + node.id());
         node.start();
-        Await.tryUntil(Duration.ofSeconds(SEEN_MOST_SECONDS), () -> !arrivingFiles(node).isEmpty());
+        Await.tryUntil(
+                Duration.ofSeconds(SEEN_MOST_SECONDS),
+                () -> !arrivingFiles(node).isEmpty());
         node.kill();
         return arrivingFiles(node);
     }

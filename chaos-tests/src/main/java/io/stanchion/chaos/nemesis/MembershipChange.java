@@ -55,7 +55,8 @@ final class MembershipChange {
         }
 
         @Override
-        public void inject(ProcessCluster cluster, RandomGenerator random, FaultLog faults) throws IOException, InterruptedException {
+        public void inject(ProcessCluster cluster, RandomGenerator random, FaultLog faults)
+                throws IOException, InterruptedException {
             move(Targets.FOLLOWER.choose(cluster, random), cluster, random, faults);
         }
     }

@@ -1,18 +1,17 @@
 package io.stanchion.chaos.nemesis;
 
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Collections;
-import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.nemesis.model.Nemesis;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** All nemeses, the simple ones first. */
 public final class Nemeses {
     private static final Map<String, List<Nemesis>> FAMILIES = collect();
-    private static final List<Nemesis> ALL = FAMILIES.values().stream().flatMap(List::stream).toList();
+    private static final List<Nemesis> ALL =
+            FAMILIES.values().stream().flatMap(List::stream).toList();
 
     private Nemeses() {}
 

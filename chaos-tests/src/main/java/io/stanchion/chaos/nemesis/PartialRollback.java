@@ -1,7 +1,6 @@
 package io.stanchion.chaos.nemesis;
 
 import io.stanchion.chaos.cluster.ClusterException;
-import java.nio.file.NoSuchFileException;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.OfflineCorruption.Part;
@@ -12,6 +11,7 @@ import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.nemesis.model.Targets;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

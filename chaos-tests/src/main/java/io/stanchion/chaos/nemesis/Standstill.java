@@ -55,7 +55,8 @@ record Standstill(String name, boolean includesNodes) implements Nemesis {
     }
 
     private static void signal(String name, List<Long> pids) {
-        HostCommand.run(Stream.concat(Stream.of("kill", "-" + name), pids.stream().map(String::valueOf))
-                .toArray(String[]::new));
+        HostCommand.run(
+                Stream.concat(Stream.of("kill", "-" + name), pids.stream().map(String::valueOf))
+                        .toArray(String[]::new));
     }
 }

@@ -1,9 +1,9 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.chaos.history.Stall;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
+import io.stanchion.chaos.history.Stall;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +39,7 @@ final class HistoryWindow {
                 || event.action() == Action.DISCONNECT
                 || event.action() == Action.CONNECTION_EVENT
                 || event.action() == Action.SESSION_LOST
- || (event.action() == Action.STALL && Stall.of(event).isStandstill());
+                || (event.action() == Action.STALL && Stall.of(event).isStandstill());
     }
 
     private static LongStream nanos(List<Event> events) {

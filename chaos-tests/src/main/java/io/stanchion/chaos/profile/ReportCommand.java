@@ -28,7 +28,8 @@ final class ReportCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "REVISION",
-            description = "A name in the directory of the records (default: that of the checkout in the working directory).")
+            description =
+                    "A name in the directory of the records (default: that of the checkout in the working directory).")
     private String revision = "";
 
     @Option(names = "--records", paramLabel = "DIR", description = "Where the records are (default: ${DEFAULT-VALUE}).")

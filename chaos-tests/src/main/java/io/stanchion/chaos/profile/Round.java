@@ -1,11 +1,5 @@
 package io.stanchion.chaos.profile;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.stanchion.chaos.cluster.Directories;
-import io.stanchion.chaos.checker.jetstream.BridgeCheckers;
-import io.stanchion.chaos.nemesis.model.FaultDuration;
-import io.stanchion.chaos.history.StallRecorder;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.chaos.checker.Checkers;
 import io.stanchion.chaos.checker.Finding;
@@ -13,10 +7,12 @@ import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.ReplicaStatus;
 import io.stanchion.chaos.checker.input.StopTimes;
+import io.stanchion.chaos.checker.jetstream.BridgeCheckers;
 import io.stanchion.chaos.checker.jetstream.JetStreamCheckers;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.ClusterRequirements;
+import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.cluster.NodeException;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
@@ -25,6 +21,8 @@ import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.history.StallRecorder;
+import io.stanchion.chaos.nemesis.model.FaultDuration;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.workload.ClientPlan;
@@ -40,7 +38,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One cluster and one history: start, load, one fault after the other, quiescence, checks. */
 final class Round {
@@ -89,12 +88,12 @@ final class Round {
     private List<NodeStore> runCluster() throws IOException, InterruptedException {
         StallRecorder stalls = StallRecorder.start(settings.directory(), History.CONTROLLER);
         try (stalls;
- HistoryWriter history =
-                        new HistoryWriter(settings.directory().resolve(History.CONTROLLER + History.SUFFIX), History.CONTROLLER);
+                HistoryWriter history = new HistoryWriter(
+                        settings.directory().resolve(History.CONTROLLER + History.SUFFIX), History.CONTROLLER);
                 ProcessCluster cluster = ProcessCluster.startFor(
-                        requirements.andSettings(
-                                limits().toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
-                        plan.variant(), settings.environment())) {
+                        requirements.andSettings(limits().toConfig(), SubscriberPlan.deadLetters(deliveriesMax())),
+                        plan.variant(),
+                        settings.environment())) {
             endPhase("nodes");
             try {
                 if (injectUnderLoad(cluster, history)) {
@@ -218,10 +217,12 @@ final class Round {
     }
 
     private void requireEqualAfter(long index, NodeProcess node) {
-        boolean isEqual = Await.tryUntil(settings.readyMax(), () -> node.monitor().equalIndex() > index);
+        boolean isEqual =
+                Await.tryUntil(settings.readyMax(), () -> node.monitor().equalIndex() > index);
         ReplicaStatus status = statementOf(node);
         if (!isEqual || status.mismatches() > 0) {
-            throw new NodeException("node " + node.id() + " was not found equal to the others after the fault: " + status);
+            throw new NodeException(
+                    "node " + node.id() + " was not found equal to the others after the fault: " + status);
         }
     }
 

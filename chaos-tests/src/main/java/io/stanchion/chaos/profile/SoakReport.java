@@ -33,7 +33,9 @@ final class SoakReport {
     /** @param plan empty if no run has come as far as this kind */
     private record Part(Kind kind, Optional<List<String>> plan, List<SoakResult> results) {
         List<SoakResult> with(Outcome outcome) {
-            return results.stream().filter(result -> result.outcome() == outcome).toList();
+            return results.stream()
+                    .filter(result -> result.outcome() == outcome)
+                    .toList();
         }
 
         List<String> missing() {
@@ -75,8 +77,9 @@ final class SoakReport {
             lines.add("Run on " + String.join("; ", records.machines()) + ".");
         }
         lines.add("");
-        lines.add("`stanchion chaos report` has generated this page. [README.md](README.md#the-soak) explains the soak, the faults and the"
-                + " checkers.");
+        lines.add(
+                "`stanchion chaos report` has generated this page. [README.md](README.md#the-soak) explains the soak, the faults and the"
+                        + " checkers.");
         addParts(lines);
         addProblems(lines);
         addFaults(lines);
@@ -91,7 +94,9 @@ final class SoakReport {
             return "The soak is INCOMPLETE";
         }
         int skipped = with(Outcome.SKIPPED).size();
-        return skipped == 0 ? "Everything has passed" : "Nothing has failed, but the soak has SKIPPED " + skipped + " of its cases";
+        return skipped == 0
+                ? "Everything has passed"
+                : "Nothing has failed, but the soak has SKIPPED " + skipped + " of its cases";
     }
 
     private void addParts(List<String> lines) {
@@ -178,23 +183,29 @@ final class SoakReport {
             return;
         }
         lines.addAll(List.of("", "## The faults", ""));
-        lines.add("Each fault was injected once. The pause is the longest time without a publish acknowledgement. It includes faults that leave"
-                + " no majority, but not the [stalls](README.md#stalls) of the machine or the clients.");
+        lines.add(
+                "Each fault was injected once. The pause is the longest time without a publish acknowledgement. It includes faults that leave"
+                        + " no majority, but not the [stalls](README.md#stalls) of the machine or the clients.");
         lines.add("");
-        lines.add("| faults | passed | acknowledged publishes | deliveries | JetStream requests | stalled | longest pause |");
+        lines.add(
+                "| faults | passed | acknowledged publishes | deliveries | JetStream requests | stalled | longest pause |");
         lines.add("| --- | ---: | ---: | ---: | ---: | ---: | --- |");
         for (Map.Entry<String, List<Nemesis>> family : Nemeses.byFamily().entrySet()) {
             List<String> names = family.getValue().stream().map(Nemesis::name).toList();
             lines.add(faultRow(
                     family.getKey(),
                     names.size(),
-                    judged.stream().filter(result -> names.contains(result.name())).toList()));
+                    judged.stream()
+                            .filter(result -> names.contains(result.name()))
+                            .toList()));
         }
         lines.add(faultRow("**all**", Nemeses.all().size(), judged));
     }
 
     private static String faultRow(String family, int faults, List<SoakResult> results) {
-        long passed = results.stream().filter(result -> result.outcome() == Outcome.PASSED).count();
+        long passed = results.stream()
+                .filter(result -> result.outcome() == Outcome.PASSED)
+                .count();
         String pause = results.stream()
                 .max(Comparator.comparingLong(result -> result.figure(Verdict.PAUSE_MILLIS)))
                 .map(result -> String.format(
@@ -206,7 +217,7 @@ final class SoakReport {
                 sum(results, Verdict.ACKNOWLEDGED),
                 sum(results, Verdict.DELIVERED),
                 sum(results, Verdict.JETSTREAM_REQUESTS),
- sum(results, Verdict.STALLED_MILLIS) / 1000 + " s",
+                sum(results, Verdict.STALLED_MILLIS) / 1000 + " s",
                 pause);
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.chaos.checker.input.Stalls;
 import io.stanchion.chaos.checker.Finding;
+import io.stanchion.chaos.checker.input.Stalls;
 import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
@@ -49,7 +49,8 @@ public record Verdict(RoundSettings settings, List<Finding> findings, List<SoakR
      *
      * @param isComplete whether the disks were checked. Otherwise no fault has passed.
      */
-    static Verdict of(RoundSettings settings, History history, List<Finding> findings, boolean isComplete, String times) {
+    static Verdict of(
+            RoundSettings settings, History history, List<Finding> findings, boolean isComplete, String times) {
         List<SoakResult> results = new ArrayList<>();
         for (Turn turn : turns(settings.plan(), history)) {
             List<Finding> own = findings.stream().filter(turn::has).toList();
@@ -81,8 +82,9 @@ public record Verdict(RoundSettings settings, List<Finding> findings, List<SoakR
     }
 
     private static Map<String, Long> figures(Turn turn, History whole) {
-        History history = History.of(whole.select(event -> event.nanos() >= turn.fromNanos() && event.nanos() < turn.toNanos())
-                .toList());
+        History history =
+                History.of(whole.select(event -> event.nanos() >= turn.fromNanos() && event.nanos() < turn.toNanos())
+                        .toList());
         return Map.of(
                 SoakResult.SECONDS,
                 TimeUnit.NANOSECONDS.toSeconds(history.endNanos() - history.beginNanos()),
@@ -95,7 +97,8 @@ public record Verdict(RoundSettings settings, List<Finding> findings, List<SoakR
                         .count(),
                 PAUSE_MILLIS,
                 Pauses.of(history).stream().mapToLong(Long::longValue).max().orElse(0),
- STALLED_MILLIS, TimeUnit.NANOSECONDS.toMillis(Stalls.of(history).lostNanosMax()));
+                STALLED_MILLIS,
+                TimeUnit.NANOSECONDS.toMillis(Stalls.of(history).lostNanosMax()));
     }
 
     private static String describe(List<Finding> findings, RoundSettings settings, History history) {
@@ -123,7 +126,8 @@ public record Verdict(RoundSettings settings, List<Finding> findings, List<SoakR
     /** A round for the faults that have no result, because another fault has ended this round early. */
     Optional<RoundSettings> remainder() {
         return settings.plan()
-                .only(nemesis -> results.stream().noneMatch(result -> result.name().equals(nemesis.name())))
+                .only(nemesis ->
+                        results.stream().noneMatch(result -> result.name().equals(nemesis.name())))
                 .map(settings::with);
     }
 

@@ -1,7 +1,5 @@
 package io.stanchion.chaos.workload;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
@@ -11,6 +9,8 @@ import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One writer: numbers its messages, never publishes one twice, and records each outcome. Publishes on one thread. */

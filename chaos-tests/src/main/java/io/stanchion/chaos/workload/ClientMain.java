@@ -1,13 +1,12 @@
 package io.stanchion.chaos.workload;
 
-import java.util.stream.Stream;
 import io.nats.client.Connection;
-import io.stanchion.chaos.history.StallMeter;
-import io.stanchion.chaos.history.StallRecorder;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
+import io.stanchion.chaos.history.StallMeter;
+import io.stanchion.chaos.history.StallRecorder;
 import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +81,8 @@ public final class ClientMain {
         System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         ClientPlan plan = ClientPlan.fromArguments(args);
         StallRecorder stalls = StallRecorder.start(plan.historyDirectory(), plan.name());
-        try (stalls; HistoryWriter history = new HistoryWriter(plan.historyFile(), plan.name());
+        try (stalls;
+                HistoryWriter history = new HistoryWriter(plan.historyFile(), plan.name());
                 HistoryWriter misbehavingHistory = new HistoryWriter(
                         plan.historyFile().resolveSibling(ClientPlan.MISBEHAVING + plan.number() + History.SUFFIX),
                         ClientPlan.MISBEHAVING)) {
@@ -91,7 +92,8 @@ public final class ClientMain {
     }
 
     private void run() throws IOException, InterruptedException {
-        // A view needs its stream before its first subscriber, and the consumers of an exposed channel need the channel.
+        // A view needs its stream before its first subscriber, and the consumers of an exposed channel need the
+        // channel.
         Optional<JetStreamWorkload> jetStream =
                 plan.hasJetStream() ? Optional.of(new JetStreamWorkload(plan, history, stopped)) : Optional.empty();
         open();
@@ -139,7 +141,8 @@ public final class ClientMain {
                     SETTLE_LIMIT,
                     () -> !churn.isAlive()
                             && !subscriberChange.isAlive()
-                            && publishers.stream().allMatch(ChaosPublisher::isSettled) && bridgePublishers.stream().allMatch(ChaosPublisher::isSettled)
+                            && publishers.stream().allMatch(ChaosPublisher::isSettled)
+                            && bridgePublishers.stream().allMatch(ChaosPublisher::isSettled)
                             && (misbehavingClient == null || misbehavingClient.isSettled()));
             System.out.println("stopped");
         }
@@ -155,7 +158,10 @@ public final class ClientMain {
         synchronized (publishers) {
             Connection nats = Objects.requireNonNull(client).nats();
             if (!lost.get() && !first.equals(nats.getConnectedUrl())) {
-                Await.tryUntil(plan.timeout(), () -> Stream.concat(publishers.stream(), bridgePublishers.stream()).allMatch(ChaosPublisher::isLastAnswered));
+                Await.tryUntil(
+                        plan.timeout(),
+                        () -> Stream.concat(publishers.stream(), bridgePublishers.stream())
+                                .allMatch(ChaosPublisher::isLastAnswered));
                 Connections.moveTo(first, nats, plan.timeout());
             }
         }

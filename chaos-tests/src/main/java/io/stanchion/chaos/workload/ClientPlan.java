@@ -1,10 +1,10 @@
 package io.stanchion.chaos.workload;
 
-import java.util.Objects;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 
 /**

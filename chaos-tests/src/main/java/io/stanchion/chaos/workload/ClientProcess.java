@@ -1,6 +1,5 @@
 package io.stanchion.chaos.workload;
 
-import java.util.concurrent.CountDownLatch;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterException;
 import java.io.BufferedReader;
@@ -14,9 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CountDownLatch;
 
 /** Controls a {@link ClientMain} process. */
 public final class ClientProcess implements AutoCloseable {

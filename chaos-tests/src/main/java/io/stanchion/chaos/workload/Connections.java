@@ -1,12 +1,12 @@
 package io.stanchion.chaos.workload;
 
-import io.stanchion.chaos.cluster.Await;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.Consumer;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.stanchion.chaos.cluster.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,8 @@ public final class Connections {
     }
 
     /** Reconnects until the connection is at this server, or until the time is over. Requests in flight are lost. */
-    public static void moveTo(String url, Connection connection, Duration limit) throws IOException, InterruptedException {
+    public static void moveTo(String url, Connection connection, Duration limit)
+            throws IOException, InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
         while (Await.tryUntil(limit, () -> connection.getStatus() == Connection.Status.CONNECTED)
                 && !url.equals(connection.getConnectedUrl())

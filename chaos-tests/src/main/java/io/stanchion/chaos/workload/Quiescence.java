@@ -1,14 +1,14 @@
 package io.stanchion.chaos.workload;
 
-import java.util.function.LongSupplier;
-import java.util.concurrent.TimeUnit;
-import io.stanchion.chaos.history.StallRecorder;
 import io.stanchion.chaos.history.History;
+import io.stanchion.chaos.history.StallRecorder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +39,8 @@ final class Quiescence {
 
     private long size() {
         try (Stream<Path> files = Files.list(directory)) {
-            List<Path> histories = files.filter(file -> file.toString().endsWith(History.SUFFIX)).filter(file -> !file.toString().endsWith(StallRecorder.SUFFIX))
+            List<Path> histories = files.filter(file -> file.toString().endsWith(History.SUFFIX))
+                    .filter(file -> !file.toString().endsWith(StallRecorder.SUFFIX))
                     .toList();
             long sum = 0;
             for (Path history : histories) {

@@ -1,14 +1,14 @@
 package io.stanchion.chaos.workload;
 
-import java.util.function.BooleanSupplier;
-import io.stanchion.chaos.cluster.Await;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Subscription;
+import io.stanchion.chaos.cluster.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Asks whether a streaming service answers the clients of a server. Every service answers an empty connect request, and opens no session. */
 public final class ServiceProbe {

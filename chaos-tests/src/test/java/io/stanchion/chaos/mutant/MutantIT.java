@@ -1,44 +1,35 @@
 package io.stanchion.chaos.mutant;
 
+import io.stanchion.chaos.cluster.ClusterVariant;
+import io.stanchion.chaos.cluster.Directories;
+import io.stanchion.chaos.nemesis.Nemeses;
+import io.stanchion.chaos.nemesis.model.Nemesis;
+import io.stanchion.chaos.profile.RoundPlan;
+import io.stanchion.chaos.profile.RoundSettings;
+import io.stanchion.chaos.profile.Rounds;
+import io.stanchion.chaos.profile.Verdict;
 import io.stanchion.testkit.InSuite;
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.SoakRun;
 import io.stanchion.testkit.SoakResult;
 import io.stanchion.testkit.SoakResult.Kind;
 import io.stanchion.testkit.SoakResult.Outcome;
-import io.stanchion.chaos.profile.Rounds;
-import io.stanchion.chaos.profile.RoundPlan;
-import io.stanchion.chaos.profile.RoundSettings;
-import io.stanchion.chaos.profile.Verdict;
-import io.stanchion.chaos.cluster.ClusterVariant;
-import io.stanchion.chaos.cluster.Directories;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import io.stanchion.testkit.SoakRun;
+import io.stanchion.testkit.Suite;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.TestFactory;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.stanchion.chaos.cluster.Installation;
-import io.stanchion.chaos.nemesis.Nemeses;
-import io.stanchion.chaos.nemesis.model.Nemesis;
-import io.stanchion.testkit.ChildProcess;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the fault injection itself: it must find a bug that was planted in the server, and name the guarantee that the
@@ -64,14 +55,16 @@ class MutantIT {
     /** With {@code -Dmutant=NAME,NAME} those, otherwise all. */
     private static Stream<Mutant> chosen() {
         String names = System.getProperty("mutant", "");
-        return names.isEmpty() ? Stream.of(Mutant.values()) : Stream.of(names.split(",", -1)).map(Mutant::valueOf);
+        return names.isEmpty()
+                ? Stream.of(Mutant.values())
+                : Stream.of(names.split(",", -1)).map(Mutant::valueOf);
     }
 
     @TestFactory
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     Stream<DynamicTest> shouldBeFoundOut() throws IOException, InterruptedException {
-        List<String> due =
-                run.due(Kind.MUTANTS, chosen().map(Mutant::name).map(SoakRun.Unit::of).toList());
+        List<String> due = run.due(
+                Kind.MUTANTS, chosen().map(Mutant::name).map(SoakRun.Unit::of).toList());
         Map<RoundSettings, Mutant> rounds = new LinkedHashMap<>();
         for (Mutant mutant : due.stream().map(Mutant::valueOf).toList()) {
             Nemesis nemesis = Nemeses.named(mutant.nemesis).orElseThrow();
@@ -82,12 +75,14 @@ class MutantIT {
                 rounds.put(roundOf(mutant, nemesis), mutant);
             }
         }
-        Rounds.play(List.copyOf(rounds.keySet()), verdict -> run.record(judge(rounds.get(verdict.settings()), verdict)));
+        Rounds.play(
+                List.copyOf(rounds.keySet()), verdict -> run.record(judge(rounds.get(verdict.settings()), verdict)));
         return due.stream().map(name -> run.asTest(Kind.MUTANTS, name));
     }
 
     private static RoundSettings roundOf(Mutant mutant, Nemesis nemesis) throws IOException {
-        Path directory = Files.createDirectories(HISTORIES.resolve(mutant.name()).toAbsolutePath());
+        Path directory =
+                Files.createDirectories(HISTORIES.resolve(mutant.name()).toAbsolutePath());
         String options = System.getenv().getOrDefault("STANCHION_JAVA_OPTS", "") + " "
                 + AgentJar.optionFor(directory, mutant.className, mutant.classFile());
         return new RoundSettings(
@@ -109,7 +104,8 @@ class MutantIT {
                 .findFirst();
         if (misfit.isEmpty() && found.isPresent()) {
             Directories.tryDelete(verdict.settings().parent());
-            return new SoakResult(Kind.MUTANTS, mutant.name(), Outcome.PASSED, Map.of(), found.get() + "\n" + verdict.times());
+            return new SoakResult(
+                    Kind.MUTANTS, mutant.name(), Outcome.PASSED, Map.of(), found.get() + "\n" + verdict.times());
         }
         String detail = String.join(
                 "\n",

@@ -28,7 +28,9 @@ class AllFaultsIT {
         SoakRun run = SoakRun.current();
         List<String> due = run.due(
                 Kind.FAULTS,
-                RoundMatrix.groups(Nemeses.all()).stream().map(AllFaultsIT::unitOf).toList());
+                RoundMatrix.groups(Nemeses.all()).stream()
+                        .map(AllFaultsIT::unitOf)
+                        .toList());
         List<RoundPlan> plans = RoundMatrix.rounds(Nemeses.all(), Seeds.fresh(), Duration.ZERO).stream()
                 .flatMap(plan -> plan.only(nemesis -> due.contains(nemesis.name())).stream())
                 .toList();

@@ -2,11 +2,11 @@ package io.stanchion.chaos.profile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.chaos.history.Stall;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.history.Stall;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -36,7 +36,8 @@ class RoundMatrixTest {
 
     @Test
     void shouldRunARoundInEveryVariantWithinFourSeeds() {
-        assertThat(LongStream.range(0, 4).mapToObj(seed -> rounds(seed).get(0).variant())).doesNotHaveDuplicates();
+        assertThat(LongStream.range(0, 4).mapToObj(seed -> rounds(seed).get(0).variant()))
+                .doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
@@ -50,8 +51,9 @@ class RoundMatrixTest {
         "link-hub-node, link-spoke-node"
     })
     void shouldRefuseARoundThatWouldWeakenAFault(String one, String other) {
-        List<Nemesis> both =
-                Stream.of(one, other).map(name -> Nemeses.named(name).orElseThrow()).toList();
+        List<Nemesis> both = Stream.of(one, other)
+                .map(name -> Nemeses.named(name).orElseThrow())
+                .toList();
 
         assertThatThrownBy(() -> new RoundPlan(both, 1, Duration.ZERO, ClusterVariant.PLAIN))
                 .hasMessageContaining("cannot share a round");
@@ -60,7 +62,8 @@ class RoundMatrixTest {
     @Test
     void shouldNeedNoRootForTheRestOfARoundWithoutItsPartition() {
         RoundPlan shared = RoundMatrix.GATE.get(RoundMatrix.GATE.size() - 1);
-        RoundPlan rest = shared.only(nemesis -> !nemesis.name().startsWith("partition-")).orElseThrow();
+        RoundPlan rest =
+                shared.only(nemesis -> !nemesis.name().startsWith("partition-")).orElseThrow();
 
         assertThat(shared.requirements().parts()).isNotEmpty();
         assertThat(rest.requirements().parts()).isEmpty();

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SoakReportTest {
-    private static final List<String> FAULTS = Nemeses.all().stream().map(Nemesis::name).toList();
+    private static final List<String> FAULTS =
+            Nemeses.all().stream().map(Nemesis::name).toList();
 
     @TempDir
     Path directory;
@@ -55,7 +56,8 @@ class SoakReportTest {
         add(Kind.FAULTS, "kill-all", Outcome.FAILED, "lost-messages: one\n    history\nRepeat: chaos one kill-all");
 
         assertThat(report(Shard.WHOLE).passed()).isFalse();
-        assertThat(page()).contains("FAILED", "- **kill-all** failed: lost-messages: one. Repeat: `chaos one kill-all`");
+        assertThat(page())
+                .contains("FAILED", "- **kill-all** failed: lost-messages: one. Repeat: `chaos one kill-all`");
     }
 
     @Test

@@ -1,20 +1,20 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.chaos.history.Event;
-import io.stanchion.chaos.history.History;
-import io.stanchion.chaos.history.Phase;
-import io.stanchion.chaos.history.Action;
-import io.stanchion.chaos.nemesis.Nemeses;
-import io.stanchion.chaos.nemesis.model.FaultLog;
-import io.stanchion.chaos.cluster.ClusterVariant;
-import java.util.stream.Stream;
-import java.time.Duration;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.chaos.checker.Finding;
+import io.stanchion.chaos.cluster.ClusterVariant;
+import io.stanchion.chaos.history.Action;
+import io.stanchion.chaos.history.Event;
+import io.stanchion.chaos.history.History;
+import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.nemesis.Nemeses;
+import io.stanchion.chaos.nemesis.model.FaultLog;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class VerdictTest {
@@ -30,14 +30,17 @@ class VerdictTest {
 
     private static final History TWO_FAULTS =
             History.of(List.of(start(10, "kill-leader"), ack(11), ack(12), start(20, "pause-leader"), ack(21)));
-    private static final History ALL_FAULTS = History.of(
-            Stream.concat(TWO_FAULTS.events().stream(), Stream.of(start(30, "kill-follower"))).toList());
+    private static final History ALL_FAULTS =
+            History.of(Stream.concat(TWO_FAULTS.events().stream(), Stream.of(start(30, "kill-follower")))
+                    .toList());
 
     @Test
     void shouldCountTheLoadOfEachFault() {
         Verdict verdict = Verdict.of(ROUND, ALL_FAULTS, List.of(), true, "");
 
-        assertThat(verdict.results()).extracting(result -> result.figure(Verdict.ACKNOWLEDGED)).containsExactly(2L, 1L, 0L);
+        assertThat(verdict.results())
+                .extracting(result -> result.figure(Verdict.ACKNOWLEDGED))
+                .containsExactly(2L, 1L, 0L);
         assertThat(verdict.remainder()).isEmpty();
     }
 
@@ -45,7 +48,8 @@ class VerdictTest {
     void shouldNameTheFaultOfAFindingAndTheCommandThatRepeatsItsRound() {
         Verdict verdict = Verdict.of(ROUND, ALL_FAULTS, List.of(finding(ack(21))), true, "");
 
-        assertThat(outcomes(verdict)).containsExactly("kill-leader passed", "pause-leader failed", "kill-follower passed");
+        assertThat(outcomes(verdict))
+                .containsExactly("kill-leader passed", "pause-leader failed", "kill-follower passed");
         assertThat(verdict.results().get(1).detail())
                 .startsWith("lost-messages: one")
                 .endsWith("chaos one kill-leader pause-leader kill-follower --seed 7 --time 0 --jvm small");
@@ -87,7 +91,9 @@ class VerdictTest {
     }
 
     private static List<String> outcomes(Verdict verdict) {
-        return verdict.results().stream().map(result -> result.name() + " " + result.outcome().label()).toList();
+        return verdict.results().stream()
+                .map(result -> result.name() + " " + result.outcome().label())
+                .toList();
     }
 
     private static Finding finding(Event... evidence) {

@@ -25,7 +25,8 @@ final class RandomizedTests {
     private static final Pattern TEST_SOURCE = Pattern.compile("/src/test/java/(.*(Test|IT))\\.java$");
 
     /** The tests of testkit only have samples of randomized tests. */
-    private static final List<String> IGNORED_DIRECTORIES = List.of(".git", "target", "soak-results", "src/main", "chaos-tests/testkit");
+    private static final List<String> IGNORED_DIRECTORIES =
+            List.of(".git", "target", "soak-results", "src/main", "chaos-tests/testkit");
 
     private final Map<String, Style> styles = new TreeMap<>();
 
@@ -52,7 +53,8 @@ final class RandomizedTests {
             Files.walkFileTree(checkout, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                    return !directory.equals(checkout) && IGNORED_DIRECTORIES.stream().anyMatch(directory::endsWith)
+                    return !directory.equals(checkout)
+                                    && IGNORED_DIRECTORIES.stream().anyMatch(directory::endsWith)
                             ? FileVisitResult.SKIP_SUBTREE
                             : FileVisitResult.CONTINUE;
                 }

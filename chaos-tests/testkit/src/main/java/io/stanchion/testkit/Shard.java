@@ -35,8 +35,9 @@ public record Shard(int number, int count) {
     <T> List<T> select(List<T> items, ToIntFunction<T> weight) {
         long[] loads = new long[count];
         List<T> selected = new ArrayList<>();
-        for (T item :
-                items.stream().sorted(Comparator.comparingInt(weight).reversed()).toList()) {
+        for (T item : items.stream()
+                .sorted(Comparator.comparingInt(weight).reversed())
+                .toList()) {
             int lightest = 0;
             for (int i = 1; i < count; i++) {
                 lightest = loads[i] < loads[lightest] ? i : lightest;

@@ -116,7 +116,9 @@ public final class SoakRecords {
             Files.createDirectories(file.getParent());
             Path temporary = directory.resolve(UUID.randomUUID() + ".tmp");
             // Unlike a writer, getBytes accepts the broken surrogates that a random test may print.
-            Files.write(temporary, (String.join("\n", lines) + (lines.isEmpty() ? "" : "\n")).getBytes(StandardCharsets.UTF_8));
+            Files.write(
+                    temporary,
+                    (String.join("\n", lines) + (lines.isEmpty() ? "" : "\n")).getBytes(StandardCharsets.UTF_8));
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -44,7 +44,8 @@ public final class SoakRun {
         }
         String revision = Revision.of(checkout());
         requireUnchanged(Path.of(System.getProperty("soak.revisions")), revision);
-        SoakRecords records = new SoakRecords(checkout().resolve(System.getProperty("soak.directory")).resolve(revision));
+        SoakRecords records = new SoakRecords(
+                checkout().resolve(System.getProperty("soak.directory")).resolve(revision));
         records.addMachine(describeMachine());
         return new SoakRun(records, Shard.parse(System.getProperty("shard")));
     }

@@ -40,7 +40,8 @@ final class SoakTests implements TestExecutionListener {
         this.randomized = randomized;
         for (Kind kind : List.of(Kind.SEEDS, Kind.FUZZERS)) {
             due.addAll(run.due(
-                    kind, randomized.classNames(kind).stream().map(SoakRun.Unit::of).toList()));
+                    kind,
+                    randomized.classNames(kind).stream().map(SoakRun.Unit::of).toList()));
         }
     }
 
@@ -78,9 +79,17 @@ final class SoakTests implements TestExecutionListener {
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         test.getSource().flatMap(SoakTests::classOf).ifPresent(type -> {
             if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
-                record(type, test, Outcome.SKIPPED, result.getThrowable().map(Throwable::getMessage).orElse(""));
+                record(
+                        type,
+                        test,
+                        Outcome.SKIPPED,
+                        result.getThrowable().map(Throwable::getMessage).orElse(""));
             } else if (result.getStatus() == TestExecutionResult.Status.FAILED) {
-                record(type, test, Outcome.FAILED, result.getThrowable().map(SoakTests::describe).orElse(""));
+                record(
+                        type,
+                        test,
+                        Outcome.FAILED,
+                        result.getThrowable().map(SoakTests::describe).orElse(""));
             } else if (test.getSource().get() instanceof ClassSource source
                     && source.getJavaClass().equals(type)
                     && !notPassed.contains(type)) {
@@ -119,6 +128,8 @@ final class SoakTests implements TestExecutionListener {
         if (source instanceof MethodSource method) {
             return Optional.of(method.getJavaClass().getNestHost());
         }
-        return source instanceof ClassSource type ? Optional.of(type.getJavaClass().getNestHost()) : Optional.empty();
+        return source instanceof ClassSource type
+                ? Optional.of(type.getJavaClass().getNestHost())
+                : Optional.empty();
     }
 }

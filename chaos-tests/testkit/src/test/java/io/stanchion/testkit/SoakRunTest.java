@@ -67,11 +67,15 @@ class SoakRunTest {
 
         try (Stream<Path> files = Files.list(directory.resolve("two/faults"))) {
             for (Path file : files.toList()) {
-                Files.copy(file, directory.resolve("one/faults").resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(
+                        file,
+                        directory.resolve("one/faults").resolve(file.getFileName()),
+                        StandardCopyOption.REPLACE_EXISTING);
             }
         }
 
-        assertThat(records("one").results(FAULTS)).containsExactly(result("a", Outcome.FAILED), result("b", Outcome.PASSED));
+        assertThat(records("one").results(FAULTS))
+                .containsExactly(result("a", Outcome.FAILED), result("b", Outcome.PASSED));
     }
 
     @Test
@@ -86,7 +90,10 @@ class SoakRunTest {
     @Test
     void shouldRunOnlyTheRandomizedMethodsOfAClassAndOnlyOnce() throws IOException {
         assertThat(launch()).isPositive();
-        assertThat(records("one").results(SEEDS)).singleElement().extracting(SoakResult::outcome).isEqualTo(Outcome.PASSED);
+        assertThat(records("one").results(SEEDS))
+                .singleElement()
+                .extracting(SoakResult::outcome)
+                .isEqualTo(Outcome.PASSED);
 
         assertThat(launch()).isZero();
     }
@@ -120,7 +127,12 @@ class SoakRunTest {
                         .enablePostDiscoveryFilterAutoRegistration(false)
                         .addPostDiscoveryFilters(filter)
                         .build())
-                .execute(LauncherDiscoveryRequestBuilder.request().selectors(selectClass(getClass())).build(), soak, summary);
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(selectClass(getClass()))
+                                .build(),
+                        soak,
+                        summary);
         return summary.getSummary().getTestsStartedCount();
     }
 

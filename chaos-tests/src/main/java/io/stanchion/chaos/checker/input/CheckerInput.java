@@ -43,6 +43,6 @@ public record CheckerInput(
                 pauseMax,
                 Publishes.of(history),
                 Subscriptions.of(history),
- Stalls.of(history));
+                Stalls.of(history));
     }
 }

@@ -1,10 +1,10 @@
 package io.stanchion.chaos.checker.input;
 
-import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.MessageStamp;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -49,7 +49,9 @@ public final class Publishes {
 
     static Publishes of(History history) {
         Publishes publishes = new Publishes();
-        history.select(event -> event.action() == Action.PUBLISH || (event.action() == Action.STREAM_PUBLISH && BridgePlan.SUBJECTS.contains(event.channel()))).forEach(publishes::add);
+        history.select(event -> event.action() == Action.PUBLISH
+                        || (event.action() == Action.STREAM_PUBLISH && BridgePlan.SUBJECTS.contains(event.channel())))
+                .forEach(publishes::add);
         return publishes;
     }
 

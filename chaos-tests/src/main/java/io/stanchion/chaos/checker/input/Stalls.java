@@ -28,9 +28,10 @@ public final class Stalls {
 
     public static Stalls of(History history) {
         Stalls stalls = new Stalls();
-        history.select(Action.STALL, Phase.INFO).forEach(event -> stalls.byProcess
-                .computeIfAbsent(event.process(), process -> new ArrayList<>())
-                .add(Stall.of(event)));
+        history.select(Action.STALL, Phase.INFO)
+                .forEach(event -> stalls.byProcess
+                        .computeIfAbsent(event.process(), process -> new ArrayList<>())
+                        .add(Stall.of(event)));
         return stalls;
     }
 
@@ -75,8 +76,8 @@ public final class Stalls {
     /** The standstills of the machine that were long enough for the nodes to suspect each other. */
     public List<Stall> machineStandstills() {
         return ofProcess(History.CONTROLLER).stream()
-                .filter(stall ->
-                        stall.isStandstill() && lostByMachineNanos(stall.fromNanos(), stall.toNanos()) >= ELECTION_NANOS)
+                .filter(stall -> stall.isStandstill()
+                        && lostByMachineNanos(stall.fromNanos(), stall.toNanos()) >= ELECTION_NANOS)
                 .toList();
     }
 

@@ -1,11 +1,10 @@
 package io.stanchion.chaos.checker.input;
 
-import io.stanchion.chaos.workload.BridgePlan;
-import java.util.concurrent.TimeUnit;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.SubscriberPlan;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /** The subscriptions in a history, with their deliveries. All pulls from the shared queue group count as one member, whose acks are left out. */
 public final class Subscriptions {
@@ -100,7 +100,8 @@ public final class Subscriptions {
             case STREAM_DELIVER -> {
                 if (event.party().equals(BridgePlan.SHARED_CONSUMER)) {
                     SubscriberPlan plan = BridgePlan.member(event.party());
-                    byParty.computeIfAbsent(event.party(), party -> new Subscription(plan, memoryOf(plan, event), event))
+                    byParty.computeIfAbsent(
+                                    event.party(), party -> new Subscription(plan, memoryOf(plan, event), event))
                             .traffic
                             .add(event);
                 }

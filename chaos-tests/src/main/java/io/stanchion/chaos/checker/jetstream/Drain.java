@@ -1,10 +1,10 @@
 package io.stanchion.chaos.checker.jetstream;
 
-import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.workload.BridgePlan;
 import java.util.stream.Stream;
 
 /** The phase after the load, in which the clients wait for their consumers. Its own writes need not reach all consumers. */
@@ -19,7 +19,8 @@ final class Drain {
     /** The highest sequence of a stream that was acknowledged before this phase. Every consumer must reach it. */
     static long lastSequenceBefore(CheckerInput input, String stream) {
         return acknowledgedBefore(input, Action.STREAM_PUBLISH)
-                .filter(publish -> BridgePlan.streamOf(publish.invoked().channel()).equals(stream))
+                .filter(publish ->
+                        BridgePlan.streamOf(publish.invoked().channel()).equals(stream))
                 .mapToLong(Operation::sequence)
                 .max()
                 .orElse(0);

@@ -1,16 +1,12 @@
 package io.stanchion.chaos.checker.jetstream;
 
-import io.stanchion.chaos.workload.jetstream.OrderedPlan;
 import io.stanchion.chaos.checker.Checker;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.history.Event;
-import io.stanchion.chaos.workload.ClientPlan;
-import io.stanchion.chaos.workload.jetstream.ConsumerPlan;
-import io.stanchion.chaos.workload.jetstream.Streams;
+import io.stanchion.chaos.workload.jetstream.OrderedPlan;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /** An ordered consumer sees each message of its stream once and in order. */
 final class OrderedConsumers implements Checker {
@@ -34,7 +30,7 @@ final class OrderedConsumers implements Checker {
     @Override
     public List<Finding> check(CheckerInput input) {
         return consumers.stream()
-.map(consumer -> check(consumer.name(), consumer.stream(), input))
+                .map(consumer -> check(consumer.name(), consumer.stream(), input))
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.stanchion.chaos.checker.jetstream;
 
-import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.checker.Checker;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
@@ -8,6 +7,7 @@ import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.StoredMessage;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.MessageStamp;
 import io.stanchion.chaos.workload.jetstream.Streams;
 import java.util.ArrayList;
@@ -56,7 +56,8 @@ final class StreamSequences implements Checker {
         List<Finding> findings = new ArrayList<>();
         for (String stream : streams) {
             List<Operation> publishes = Operation.allOf(input.history(), Action.STREAM_PUBLISH, Action.PUBLISH).stream()
-                    .filter(publish -> BridgePlan.streamOf(publish.stamp().channel()).equals(stream))
+                    .filter(publish ->
+                            BridgePlan.streamOf(publish.stamp().channel()).equals(stream))
                     .toList();
             NavigableMap<Long, Sighting> bySequence = new TreeMap<>();
             Map<MessageStamp, Sighting> byStamp = new HashMap<>();
@@ -72,7 +73,8 @@ final class StreamSequences implements Checker {
     private static List<Sighting> sightings(CheckerInput input, String stream, List<Operation> publishes) {
         List<Sighting> sightings = new ArrayList<>();
         for (Operation publish : publishes) {
-            if (publish.isOk() && publish.invoked().action() == Action.STREAM_PUBLISH) { // only its PubAck has a sequence
+            if (publish.isOk()
+                    && publish.invoked().action() == Action.STREAM_PUBLISH) { // only its PubAck has a sequence
                 sightings.add(
                         new Sighting(publish.stamp(), publish.sequence(), "a PubAck", Operation.evidence(publish)));
             }

@@ -1,8 +1,8 @@
 package io.stanchion.chaos.workload.jetstream;
 
-import io.stanchion.chaos.workload.BridgePlan;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.MessageStamp;
 import java.time.Duration;

@@ -2,7 +2,6 @@ package io.stanchion.chaos.workload.jetstream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.nats.client.StreamContext;
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.FetchConsumeOptions;
@@ -10,6 +9,7 @@ import io.nats.client.FetchConsumer;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
+import io.nats.client.StreamContext;
 import io.nats.client.api.ConsumerInfo;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
@@ -118,7 +118,8 @@ final class DurableReader {
 
     private void acknowledge(Message message, long sequence) {
         UnaryOperator<Event> details =
-                event -> event.on(Streams.channelOf(plan.stream(), message.getSubject()), plan.name()).atSequence(sequence);
+                event -> event.on(Streams.channelOf(plan.stream(), message.getSubject()), plan.name())
+                        .atSequence(sequence);
         if (random.nextBoolean()) {
             recorder.note(Action.STREAM_ACK, details);
             message.ack();

@@ -1,32 +1,26 @@
 package io.stanchion.chaos.workload.jetstream;
 
-import io.nats.client.JetStream;
-import java.util.Objects;
-import java.util.stream.Stream;
-import java.util.HashMap;
-import java.util.Map;
-import io.stanchion.chaos.workload.BridgePlan;
-import java.util.function.BooleanSupplier;
 import io.nats.client.Connection;
+import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
-import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
-import io.nats.client.PushSubscribeOptions;
-import io.nats.client.Subscription;
-import io.nats.client.api.ConsumerConfiguration;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.HistoryWriter;
 import io.stanchion.chaos.history.Phase;
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.Connections;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -35,7 +29,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -240,7 +236,8 @@ public final class JetStreamWorkload {
         StreamPublisher logPublisher = publisherOf(Streams.LOG);
         logPublisher.publishWithId();
         Map<OrderedReader, Long> markers = new HashMap<>();
-        orderedReaders.forEach(reader -> markers.put(reader, publisherOf(reader.channel()).publishWithoutId()));
+        orderedReaders.forEach(
+                reader -> markers.put(reader, publisherOf(reader.channel()).publishWithoutId()));
         long revision = keyValue.put(anyKey());
         return logPublisher.repeatConfirmed(random)
                 && keyValue.get(anyKey())
@@ -248,7 +245,10 @@ public final class JetStreamWorkload {
                 && revision > 0
                 && Await.tryUntil(
                         options.getRequestTimeout().dividedBy(2),
-                        () -> markers.entrySet().stream().allMatch(marker -> marker.getKey().lastSequence() >= marker.getValue()) && lastWatched.get() >= revision && areReadersDone());
+                        () -> markers.entrySet().stream()
+                                        .allMatch(marker -> marker.getKey().lastSequence() >= marker.getValue())
+                                && lastWatched.get() >= revision
+                                && areReadersDone());
     }
 
     private boolean areReadersDone() {

@@ -52,7 +52,8 @@ final class OrderedReader {
 
     private void onMessage(Message message) {
         long sequence = message.metaData().streamSequence();
-        long timestamp = ChronoUnit.NANOS.between(Instant.EPOCH, message.metaData().timestamp().toInstant());
+        long timestamp = ChronoUnit.NANOS.between(
+                Instant.EPOCH, message.metaData().timestamp().toInstant());
         recorder.note(
                 Action.STREAM_DELIVER,
                 event -> Recorder.withStampOf(message.getData(), event)

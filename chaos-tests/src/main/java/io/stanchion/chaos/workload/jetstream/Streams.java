@@ -1,6 +1,5 @@
 package io.stanchion.chaos.workload.jetstream;
 
-import io.stanchion.chaos.workload.BridgePlan;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -9,6 +8,7 @@ import io.nats.client.KeyValueOptions;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
+import io.stanchion.chaos.workload.BridgePlan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,6 @@ import static io.stanchion.chaos.workload.BridgePlan.VIEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.chaos.checker.Checkers;
-import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.checker.input.CheckerInput;
 import io.stanchion.chaos.checker.input.NodeStore;
 import io.stanchion.chaos.checker.input.NodeStore.StoredChannel;
@@ -101,9 +100,8 @@ class BridgeCheckersTest {
 
     @Test
     void shouldFindAMessageOfJetStreamBeforeAnEarlierOneOfNatsStreaming() {
-        events.replaceAll(event -> event.action() == Action.PUBLISH && event.counter() == 5
-                ? event.at(event.nanos() - nanos)
-                : event);
+        events.replaceAll(event ->
+                event.action() == Action.PUBLISH && event.counter() == 5 ? event.at(event.nanos() - nanos) : event);
 
         assertFound("bridge-sequences");
     }
@@ -158,7 +156,9 @@ class BridgeCheckersTest {
     private void subscribe(SubscriberPlan plan) {
         operations++;
         for (Phase phase : List.of(Phase.INVOKE, Phase.OK)) {
-            events.add(event(phase, Action.SUBSCRIBE, operations).on(plan.channel(), plan.name()).withNote(plan.write()));
+            events.add(event(phase, Action.SUBSCRIBE, operations)
+                    .on(plan.channel(), plan.name())
+                    .withNote(plan.write()));
         }
     }
 
@@ -175,7 +175,10 @@ class BridgeCheckersTest {
     }
 
     private void deliver(Action action, String party, String channel, int n) {
-        events.add(event(Phase.INFO, action, 0).on(channel, party).message(n % 2, n).stored(n, n, false));
+        events.add(event(Phase.INFO, action, 0)
+                .on(channel, party)
+                .message(n % 2, n)
+                .stored(n, n, false));
     }
 
     private Event event(Phase phase, Action action, long operation) {

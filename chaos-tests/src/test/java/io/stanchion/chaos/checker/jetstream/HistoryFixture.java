@@ -26,7 +26,8 @@ import java.util.function.UnaryOperator;
 /** Builds a history of the JetStream workload, and the stores of two nodes. Times are in seconds. */
 final class HistoryFixture {
     static final String KEY = "x";
-    static final NodeStore.StoredDigest DIGEST = new NodeStore.StoredDigest(1, new Digest(Digest.VERSION, 1, List.of()));
+    static final NodeStore.StoredDigest DIGEST =
+            new NodeStore.StoredDigest(1, new Digest(Digest.VERSION, 1, List.of()));
 
     final List<Event> events = new ArrayList<>();
     final List<StoredMessage> logOfA = new ArrayList<>();
@@ -142,11 +143,7 @@ final class HistoryFixture {
 
     private static NodeStore node(String id, List<StoredMessage> log, List<StoredMessage> jobs) {
         return new NodeStore(
-                id,
-                Map.of(),
-                Map.of(Streams.LOG, stream(log), Streams.JOBS, stream(jobs)),
-                List.of(),
-                DIGEST);
+                id, Map.of(), Map.of(Streams.LOG, stream(log), Streams.JOBS, stream(jobs)), List.of(), DIGEST);
     }
 
     private static NodeStore.StoredChannel stream(List<StoredMessage> messages) {
