@@ -128,7 +128,7 @@ class MutantIT {
 
     private static Stream<String> linesOf(Path log) {
         try {
-            return Files.lines(log, StandardCharsets.ISO_8859_1);
+            return Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
