@@ -1,6 +1,5 @@
 package io.stanchion.chaos.cluster;
 
-import java.util.stream.Collectors;
 import io.stanchion.testkit.LinkKind;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
