@@ -130,7 +130,10 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         return new ClusterRequirements(
                 nodes,
                 Stream.concat(parts.stream(), other.parts.stream()).collect(Collectors.toSet()),
-                Stream.concat(settings.stream(), other.settings.stream()).distinct().toList(), launcher);
+                Stream.concat(settings.stream(), other.settings.stream())
+                        .distinct()
+                        .toList(),
+                launcher);
     }
 
     boolean hasNetworks() {

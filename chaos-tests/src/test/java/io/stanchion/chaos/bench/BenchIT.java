@@ -1,9 +1,9 @@
 package io.stanchion.chaos.bench;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

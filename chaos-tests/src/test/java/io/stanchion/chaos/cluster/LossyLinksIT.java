@@ -1,10 +1,10 @@
 package io.stanchion.chaos.cluster;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.chaos.cluster.NodeNetworks.LinkImpairment;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.stanchion.chaos.cluster;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +10,9 @@ import io.stanchion.chaos.workload.PublishLedger;
 import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
 import io.stanchion.node.cli.command.ClusterCommand;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,7 +1,5 @@
 package io.stanchion.chaos.failover;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +12,8 @@ import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

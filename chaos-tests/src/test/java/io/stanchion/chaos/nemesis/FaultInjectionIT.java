@@ -1,7 +1,5 @@
 package io.stanchion.chaos.nemesis;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +12,8 @@ import io.stanchion.chaos.workload.NumberedPayload;
 import io.stanchion.chaos.workload.PublishLedger;
 import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Assumptions;

@@ -25,7 +25,8 @@ class EncryptedGroupIT {
     private static final DataKey KEY = DataKey.derive("a passphrase", "orders", Aead.AES, 1);
     private static final Encryption AES = Encryption.with(KEY);
     private static final Encryption CHACHA = Encryption.with(KEY.with(Aead.CHACHA));
-    private static final Encryption OTHER = Encryption.with(DataKey.derive("another passphrase", "orders", Aead.AES, 1));
+    private static final Encryption OTHER =
+            Encryption.with(DataKey.derive("another passphrase", "orders", Aead.AES, 1));
     private static final ByteString CONN_ID = ByteString.copyFromUtf8("connection of alice");
 
     @TempDir

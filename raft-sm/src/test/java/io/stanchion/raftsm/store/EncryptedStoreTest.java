@@ -36,7 +36,8 @@ import org.rocksdb.WriteBatch;
 class EncryptedStoreTest {
     private static final DataKey KEY = DataKey.derive("a passphrase", "orders", Aead.AES, 1);
     private static final Encryption ENCRYPTED = Encryption.with(KEY);
-    private static final Encryption OTHER = Encryption.with(DataKey.derive("another passphrase", "orders", Aead.AES, 1));
+    private static final Encryption OTHER =
+            Encryption.with(DataKey.derive("another passphrase", "orders", Aead.AES, 1));
     private static final int ENTRIES = 200;
 
     @TempDir

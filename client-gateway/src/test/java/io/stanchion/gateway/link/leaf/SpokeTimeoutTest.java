@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.link.leaf.LeafConfig.Authorization;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
-import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;

@@ -57,7 +57,8 @@ class RoutesTest {
     @Test
     void shouldCarryMessagesAndRequestsToTheLatestNatsServer() throws Exception {
         RouteNode node = start("a", settings());
-        ReferenceServer real = resources.add(ReferenceServer.start(Version.LATEST, "real", """
+        ReferenceServer real = resources.add(
+                ReferenceServer.start(Version.LATEST, "real", """
                 accounts { A { users: [{ user: A, password: p }] } }
                 cluster { name: east, listen: "127.0.0.1:%d", routes: ["nats://127.0.0.1:%d"] }
                 """.formatted(LoopbackPorts.free(1), node.port())));

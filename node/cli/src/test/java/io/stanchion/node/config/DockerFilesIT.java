@@ -1,20 +1,20 @@
 package io.stanchion.node.config;
 
-import org.junit.jupiter.api.parallel.Execution;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.cli.process.PathValidator;
 import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

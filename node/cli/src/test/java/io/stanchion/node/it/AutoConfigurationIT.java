@@ -1,31 +1,17 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
-import io.nats.streaming.NatsStreaming;
-import io.nats.streaming.Options;
-import io.nats.streaming.StreamingConnection;
-import io.stanchion.embedded.NodeListener;
-import io.stanchion.embedded.Stanchion;
-import io.stanchion.node.cli.command.ClusterCommand;
-import io.stanchion.node.config.discovery.AutoConfiguration;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import picocli.CommandLine;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+
+import io.stanchion.node.cli.command.ClusterCommand;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import picocli.CommandLine;
 
 /** Clusters without a list of peers, when nodes move, lose their disks or must be kept out. */
 @Execution(CONCURRENT)

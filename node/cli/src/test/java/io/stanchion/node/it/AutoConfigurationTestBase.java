@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.parallel.Execution;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,7 +9,6 @@ import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.embedded.NodeListener;
 import io.stanchion.embedded.Stanchion;
-import io.stanchion.node.cli.command.ClusterCommand;
 import io.stanchion.node.config.discovery.AutoConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,9 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Three nodes without a list of peers, which each test configures and starts. */
 abstract class AutoConfigurationTestBase {

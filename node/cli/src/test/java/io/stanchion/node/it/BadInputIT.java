@@ -4,7 +4,6 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.proto.stan.CloseResponse;
@@ -17,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;

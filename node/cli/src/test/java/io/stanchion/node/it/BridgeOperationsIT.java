@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.RawSubscription.sequences;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +10,8 @@ import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.StartPosition;
 import io.stanchion.proto.stan.SubscriptionRequest;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,13 +1,13 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -1,31 +1,17 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
-import io.nats.streaming.StreamingConnection;
-import io.stanchion.proto.stan.CloseResponse;
-import io.stanchion.proto.stan.ConnectResponse;
-import io.stanchion.proto.stan.PubAck;
-import io.stanchion.proto.stan.SubscriptionResponse;
-import io.stanchion.testkit.SeededTest;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
-import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** A node keeps no memory for connections that have ended. */
 @InSuite(Suite.RESOURCES)
@@ -45,7 +31,8 @@ class DroppedConnectionsIT extends ClusterTestBase {
     private void openAndDrop(int count) throws IOException {
         List<Socket> some = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster().nodes().get(0).clientPort());
+            Socket socket = new Socket(
+                    InetAddress.getLoopbackAddress(), cluster().nodes().get(0).clientPort());
             some.add(socket);
             String hello = i % 3 == 0 ? "" : i % 3 == 1 ? "CONNECT {}\r\nSUB foo 1\r\nPUB foo 10\r\nhalf" : "PUB";
             socket.getOutputStream().write(hello.getBytes(US_ASCII));

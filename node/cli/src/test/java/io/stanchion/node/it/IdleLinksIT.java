@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.LinkKind.listen;
 import static io.stanchion.testkit.LinkKind.urls;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
@@ -11,10 +9,12 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Suite;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

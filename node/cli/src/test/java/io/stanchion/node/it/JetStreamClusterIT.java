@@ -1,14 +1,13 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.parallel.Execution;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

@@ -1,10 +1,10 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import org.junit.jupiter.api.Test;
 
 @InSuite(Suite.JETSTREAM)

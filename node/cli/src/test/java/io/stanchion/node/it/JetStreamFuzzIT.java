@@ -1,16 +1,15 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
-import io.stanchion.testkit.SeededTest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import java.util.StringJoiner;
-import org.junit.jupiter.api.Test;
 
 /** One client sends seeded hostile requests, headers, pulls and acks. The node must survive them and their replay, and keep what another client has stored. */
 @InSuite(Suite.JETSTREAM)

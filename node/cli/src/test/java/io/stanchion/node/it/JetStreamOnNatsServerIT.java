@@ -1,7 +1,7 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 
 /** The real nats-server shows that the checks themselves are right. */
 @JetStreamCheck.On(JetStreamServer.Kind.REFERENCE)

@@ -1,7 +1,7 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 
 /** A single node answers calls itself, without the mesh. */
 @JetStreamCheck.On(JetStreamServer.Kind.SINGLE)

@@ -1,13 +1,10 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.parallel.Execution;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
@@ -17,6 +14,8 @@ import io.nats.client.api.ObjectStoreConfiguration;
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.TestDatabase;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** Backups, rebuilt nodes, encryption, digests and the memory budget, with a stream, a consumer, a bucket and an object. */
 @InSuite(Suite.JETSTREAM)

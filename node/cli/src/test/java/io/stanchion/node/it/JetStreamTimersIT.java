@@ -1,20 +1,16 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
-import static io.stanchion.node.it.JetStreamAcksIT.storeOne;
 import static io.stanchion.node.it.JetStreamAcksIT.deliverFive;
-import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import static io.stanchion.node.it.JetStreamAcksIT.storeOne;
 import static io.stanchion.node.it.JetStreamClient.eventually;
 import static io.stanchion.node.it.JetStreamClient.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
+import java.io.IOException;
+import java.time.Duration;
 
 /** The checks of JetStream that hold only if the server's timers are on time. */
 @InSuite(Suite.JETSTREAM)

@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.stanchion.testkit.AuditLines;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,5 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.parallel.Execution;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -13,6 +9,7 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import com.google.protobuf.ByteString;
 import io.nats.client.Connection;
@@ -25,23 +22,15 @@ import io.stanchion.proto.stan.Ping;
 import io.stanchion.proto.stan.PingResponse;
 import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.testkit.ChildProcess;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
-import java.io.IOException;
+import io.stanchion.testkit.Suite;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import picocli.CommandLine;
 
 /** Partitions on the real nats-server, beside each other and beside the real nats-streaming-server. */

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.streaming.StreamingConnection;
 import io.netty.util.internal.PlatformDependent;
-import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,35 +1,25 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
-import static io.stanchion.node.it.SessionConformanceIT.send;
-import static io.stanchion.node.it.SessionConformanceIT.connect;
-import static io.stanchion.node.it.SessionConformanceIT.DUPLICATE;
-import static io.stanchion.node.it.RedeliveryConformanceIT.subscribe;
 import static io.stanchion.node.it.RedeliveryConformanceIT.WAIT_MILLIS;
-import org.junit.jupiter.api.Test;
+import static io.stanchion.node.it.RedeliveryConformanceIT.subscribe;
+import static io.stanchion.node.it.SessionConformanceIT.DUPLICATE;
+import static io.stanchion.node.it.SessionConformanceIT.connect;
+import static io.stanchion.node.it.SessionConformanceIT.send;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
+
 import io.nats.client.Connection;
-import com.google.protobuf.ByteString;
 import io.stanchion.node.it.RawNatsClient.RawMessage;
-import io.stanchion.proto.stan.Ack;
-import io.stanchion.proto.stan.CloseResponse;
-import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.proto.stan.ConnectResponse;
-import io.stanchion.proto.stan.MsgProto;
-import io.stanchion.proto.stan.Ping;
-import io.stanchion.proto.stan.PingResponse;
-import io.stanchion.proto.stan.StartPosition;
-import java.io.IOException;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 /** What NATS Streaming must do soon, and not only eventually. */
 @InSuite(Suite.RESOURCES)

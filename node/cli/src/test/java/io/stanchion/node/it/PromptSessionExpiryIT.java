@@ -1,14 +1,13 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
-import static io.stanchion.node.it.SessionExpiryConformanceIT.awaitClosed;
 import static io.stanchion.node.it.SessionExpiryConformanceIT.FAIL_COUNT;
-import org.junit.jupiter.api.DisplayName;
+import static io.stanchion.node.it.SessionExpiryConformanceIT.awaitClosed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** The exact number of heartbeats before a session ends, with real timers. */
 @InSuite(Suite.RESOURCES)

@@ -1,7 +1,6 @@
 package io.stanchion.node.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.stanchion.proto.stan.Ack;
 import io.stanchion.proto.stan.MsgProto;

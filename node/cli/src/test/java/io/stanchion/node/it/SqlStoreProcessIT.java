@@ -1,14 +1,11 @@
 package io.stanchion.node.it;
 
-import org.junit.jupiter.api.parallel.Execution;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.SqlMirrorIT.publish;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
@@ -23,7 +20,9 @@ import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.raftsm.store.Directories;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +37,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

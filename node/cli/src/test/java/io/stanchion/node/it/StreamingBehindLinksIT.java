@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
@@ -15,9 +13,10 @@ import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.stan.PubMsg;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LinkKind;
-import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.stanchion.node.it;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,9 +9,11 @@ import io.nats.client.Connection;
 import io.nats.streaming.Message;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.ProxiedLinks;
 import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -75,8 +75,8 @@ class SuitesTest {
     void shouldPlaceOnlyWholeTestClasses() {
         assertThat(SOURCES)
                 .filteredOn(source -> !source.name().equals("SuiteFilterTest"))
-                .filteredOn(source -> source.has("^ +@InSuite|^ *@Tags?\\(")
-                        || (source.has("^@InSuite") && !source.isRunnable()))
+                .filteredOn(source ->
+                        source.has("^ +@InSuite|^ *@Tags?\\(") || (source.has("^@InSuite") && !source.isRunnable()))
                 .as("only @InSuite on a top-level test class chooses where tests run: split the class")
                 .isEmpty();
     }

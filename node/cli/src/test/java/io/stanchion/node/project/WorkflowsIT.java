@@ -1,12 +1,12 @@
 package io.stanchion.node.project;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;

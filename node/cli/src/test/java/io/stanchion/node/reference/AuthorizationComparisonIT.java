@@ -1,19 +1,19 @@
 package io.stanchion.node.reference;
 
-import org.junit.jupiter.api.parallel.Execution;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.reference.Comparison.INVALID;
 import static io.stanchion.node.reference.Probe.ACCEPTED;
 import static io.stanchion.node.reference.Probe.REFUSED;
 import static io.stanchion.node.reference.Probe.login;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

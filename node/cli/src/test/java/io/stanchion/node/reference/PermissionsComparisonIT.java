@@ -1,18 +1,18 @@
 package io.stanchion.node.reference;
 
-import org.junit.jupiter.api.parallel.Execution;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** Generated permissions have the same effect on plain NATS at nats-server and here. */
 @InSuite(Suite.REFERENCE)

@@ -1,7 +1,5 @@
 package io.stanchion.node.reference;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static io.stanchion.node.reference.Comparison.INVALID;
 import static io.stanchion.node.reference.Probe.ACCEPTED;
 import static io.stanchion.node.reference.Probe.REFUSED;
@@ -9,7 +7,9 @@ import static io.stanchion.node.reference.Probe.certificate;
 import static io.stanchion.node.reference.Probe.host;
 import static io.stanchion.node.reference.TestCertificate.authority;
 
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

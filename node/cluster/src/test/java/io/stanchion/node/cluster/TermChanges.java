@@ -48,7 +48,8 @@ public final class TermChanges extends AbstractAppender implements BeforeEachCal
     public void afterEach(ExtensionContext context) {
         context.getExecutionException().ifPresent(failure -> {
             int before = context.getStore(NAMESPACE).getOrDefault(this, Integer.class, 0);
-            Throwable note = new Throwable("term changes in this JVM during the test: " + changes.stream().skip(before).toList());
+            Throwable note = new Throwable("term changes in this JVM during the test: "
+                    + changes.stream().skip(before).toList());
             note.setStackTrace(new StackTraceElement[0]);
             failure.addSuppressed(note);
         });

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CipherFileTest {
     private static final DataKey KEY = DataKey.derive("a passphrase", "orders", Aead.AES, 1);
     private static final Encryption SEALED = Encryption.with(KEY);
-    private static final Encryption OTHER = Encryption.with(DataKey.derive("another passphrase", "orders", Aead.AES, 1));
+    private static final Encryption OTHER =
+            Encryption.with(DataKey.derive("another passphrase", "orders", Aead.AES, 1));
 
     @TempDir
     private Path root;

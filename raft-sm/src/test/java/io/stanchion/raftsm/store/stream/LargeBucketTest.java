@@ -117,8 +117,6 @@ class LargeBucketTest extends BucketFixture {
         File[] children = file.listFiles();
         return children == null
                 ? file.length()
-                : Arrays.stream(children)
-                        .mapToLong(LargeBucketTest::diskBytes)
-                        .sum();
+                : Arrays.stream(children).mapToLong(LargeBucketTest::diskBytes).sum();
     }
 }

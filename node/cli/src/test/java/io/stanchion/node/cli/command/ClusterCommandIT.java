@@ -1,7 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +13,8 @@ import io.stanchion.node.peer.ScriptedNode;
 import io.stanchion.proto.peer.ChangeReply;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.testkit.AuditLines;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

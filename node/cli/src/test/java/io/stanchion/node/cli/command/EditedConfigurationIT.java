@@ -1,13 +1,13 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.node.cli.connection.AdminConnection;
 import io.stanchion.node.cli.process.PublisherProcess;
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.stanchion.node.cli.training;
 
-import io.stanchion.testkit.Suite;
-import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

@@ -52,25 +52,34 @@ class EncryptionSettingsTest {
 
     @Test
     void shouldEncryptWhenAKeyIsSetWhereverItComesFrom() throws Exception {
-        assertThat(encryption(Map.of(), "encryption_key: \"of file\"").passphrase()).isEqualTo("of file");
-        assertThat(encryption(Map.of(), "", "-encryption_key", "of flag").passphrase()).isEqualTo("of flag");
-        assertThat(encryption(Map.of(VARIABLE, "e"), "encrypt: true").passphrase()).isEqualTo("e");
-        assertThat(encryption(Map.of(VARIABLE, "e"), "", "-encrypt").passphrase()).isEqualTo("e");
+        assertThat(encryption(Map.of(), "encryption_key: \"of file\"").passphrase())
+                .isEqualTo("of file");
+        assertThat(encryption(Map.of(), "", "-encryption_key", "of flag").passphrase())
+                .isEqualTo("of flag");
+        assertThat(encryption(Map.of(VARIABLE, "e"), "encrypt: true").passphrase())
+                .isEqualTo("e");
+        assertThat(encryption(Map.of(VARIABLE, "e"), "", "-encrypt").passphrase())
+                .isEqualTo("e");
         assertThat(encryption(Map.of(), "encrypt: false, encryption_key: k").isOn())
                 .isTrue();
     }
 
     @Test
     void shouldDeriveTheKeyFromThePassphraseAndTheClusterId() throws Exception {
-        Encryption derived = encryption(Map.of(), "encryption_key: \"A passphrase\"").derive("orders");
+        Encryption derived =
+                encryption(Map.of(), "encryption_key: \"A passphrase\"").derive("orders");
 
         assertThat(HexFormat.of().formatHex(derived.key().check())).isEqualTo("57dfe9a31d447c060df53f82755c7976");
     }
 
     @Test
     void shouldPreferTheFlagToTheFileAndTheEnvironmentToBoth() throws Exception {
-        assertThat(encryption(Map.of(), "encryption_key: file", "-encryption_key", "flag").passphrase()).isEqualTo("flag");
-        assertThat(encryption(Map.of(VARIABLE, "env"), "encryption_key: file", "-encryption_key", "flag").passphrase()).isEqualTo("env");
+        assertThat(encryption(Map.of(), "encryption_key: file", "-encryption_key", "flag")
+                        .passphrase())
+                .isEqualTo("flag");
+        assertThat(encryption(Map.of(VARIABLE, "env"), "encryption_key: file", "-encryption_key", "flag")
+                        .passphrase())
+                .isEqualTo("env");
     }
 
     @Test
