@@ -1,6 +1,5 @@
 package io.stanchion.chaos.cluster;
 
-import java.util.stream.Collectors;
 import io.stanchion.testkit.LinkKind;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -130,7 +130,10 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         return new ClusterRequirements(
                 nodes,
                 Stream.concat(parts.stream(), other.parts.stream()).collect(Collectors.toSet()),
-                Stream.concat(settings.stream(), other.settings.stream()).distinct().toList(), launcher);
+                Stream.concat(settings.stream(), other.settings.stream())
+                        .distinct()
+                        .toList(),
+                launcher);
     }
 
     boolean hasNetworks() {

@@ -26,10 +26,11 @@ record Operator(ProcessCluster cluster, FaultLog faults) {
         faults.record("filling the log");
         LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(cluster.nodes().get(0)));
         for (NodeProcess node : cluster.nodes()) {
-            waitFor("a purged log").untilAsserted(() -> assertThat(Directories.files(node.dataDirectory()))
-                    .map(file -> file.getFileName().toString())
-                    .anyMatch(file -> file.startsWith("log_"))
-                    .noneMatch(file -> file.startsWith("log_0-")));
+            waitFor("a purged log")
+                    .untilAsserted(() -> assertThat(Directories.files(node.dataDirectory()))
+                            .map(file -> file.getFileName().toString())
+                            .anyMatch(file -> file.startsWith("log_"))
+                            .noneMatch(file -> file.startsWith("log_0-")));
         }
     }
 
@@ -65,7 +66,8 @@ record Operator(ProcessCluster cluster, FaultLog faults) {
                 .until(() -> tryLead(node));
         faults.record(node.id() + " has led with " + build.name());
         waitFor("equal replicas")
-                .until(() -> cluster.nodes().stream().allMatch(each -> each.monitor().equalIndex() > compared));
+                .until(() ->
+                        cluster.nodes().stream().allMatch(each -> each.monitor().equalIndex() > compared));
     }
 
     private boolean tryLead(NodeProcess node) {
@@ -78,7 +80,8 @@ record Operator(ProcessCluster cluster, FaultLog faults) {
 
     /** Returns when this member of a fault-tolerance group has served a part of the load. */
     void serveWithActive(NodeProcess node, Build build) {
-        waitFor("a takeover by " + node.id()).until(() -> !node.isAlive() || node.monitor().isReady());
+        waitFor("a takeover by " + node.id())
+                .until(() -> !node.isAlive() || node.monitor().isReady());
         assertThat(node.isAlive()).as(node::logTail).isTrue();
         build.assertRuns(node);
         awaitPublishes();

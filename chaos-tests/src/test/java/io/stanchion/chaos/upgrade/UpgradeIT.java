@@ -1,27 +1,20 @@
 package io.stanchion.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.ClusterRequirements;
+import io.stanchion.chaos.cluster.ClusterVariant;
 import io.stanchion.chaos.cluster.Directories;
+import io.stanchion.chaos.cluster.NodeException;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.model.Fault;
-import io.stanchion.chaos.nemesis.model.FaultLog;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.nemesis.model.Targets;
 import io.stanchion.chaos.profile.RoundPlan;
 import io.stanchion.chaos.profile.RoundSettings;
 import io.stanchion.chaos.profile.Rounds;
 import io.stanchion.chaos.profile.Verdict;
-import io.stanchion.chaos.cluster.ClusterVariant;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.stanchion.chaos.workload.LogFiller;
 import io.stanchion.node.cli.command.CheckUpgradeCommand;
 import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.TestDatabase;
@@ -30,10 +23,11 @@ import io.stanchion.testkit.Suite;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import io.stanchion.chaos.cluster.NodeException;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -143,9 +137,10 @@ class UpgradeIT {
     @Test
     void shouldUpgradeAnSqlStoreWithItsCacheAndFromTheDatabaseAlone() throws Exception {
         TestDatabase database = TestDatabase.create(Dialect.POSTGRES);
-        ClusterRequirements needs = GROUP.ofSize(1).andSettings(
-                ClusterRequirements.SQL_STORE,
-                "sql { driver: %s, source: \"%s\" }".formatted(database.driver(), database.source()));
+        ClusterRequirements needs = GROUP.ofSize(1)
+                .andSettings(
+                        ClusterRequirements.SQL_STORE,
+                        "sql { driver: %s, source: \"%s\" }".formatted(database.driver(), database.source()));
         play("upgrade-sql", Targets.ACTIVE, needs, Guarantee.LONG, (operator, server) -> {
             IdleChannel inCache = IdleChannel.write(operator.cluster(), "cache");
             IdleChannel inDatabase = IdleChannel.write(operator.cluster(), "database");
@@ -168,25 +163,28 @@ class UpgradeIT {
             throws Exception {
         Fault.Injection injection = (chosen, cluster, random, faults) -> {
             try {
-            cluster.nodes().forEach(baseline::assertRuns);
-            procedure.run(new Operator(cluster, faults), chosen.get(0));
-            cluster.nodes().forEach(current::assertRuns);
+                cluster.nodes().forEach(baseline::assertRuns);
+                procedure.run(new Operator(cluster, faults), chosen.get(0));
+                cluster.nodes().forEach(current::assertRuns);
             } catch (AssertionError | ConditionTimeoutException e) {
-                throw new NodeException(String.valueOf(e.getMessage()), e); // so that the checkers still judge the history
+                throw new NodeException(
+                        String.valueOf(e.getMessage()), e); // so that the checkers still judge the history
             }
         };
         Fault upgrade = new Fault(name, leader, needs.startedBy(baseline::launcher), guarantee, injection);
         RoundPlan plan = new RoundPlan(List.of(upgrade), SEED, Duration.ZERO, ClusterVariant.PLAIN);
-        RoundSettings settings =
-                new RoundSettings(plan, PER_SECOND, PAUSE_MAX, Operator.LIMIT, Map.of(), Path.of("target", "chaos-report"));
+        RoundSettings settings = new RoundSettings(
+                plan, PER_SECOND, PAUSE_MAX, Operator.LIMIT, Map.of(), Path.of("target", "chaos-report"));
         List<Verdict> verdicts = new CopyOnWriteArrayList<>();
 
         Rounds.play(List.of(settings), verdicts::add);
 
-        assertThat(verdicts).singleElement().satisfies(verdict -> assertThat(verdict.findings())
-                .as("findings; histories and logs are in %s", settings.directory())
-                .map(finding -> finding.checker() + ": " + finding.what())
-                .isEmpty());
+        assertThat(verdicts)
+                .singleElement()
+                .satisfies(verdict -> assertThat(verdict.findings())
+                        .as("findings; histories and logs are in %s", settings.directory())
+                        .map(finding -> finding.checker() + ": " + finding.what())
+                        .isEmpty());
     }
 
     private static String checkUpgrade(NodeProcess stopped) {

@@ -1,13 +1,12 @@
 package io.stanchion.chaos.checker.input;
 
 import com.google.protobuf.ByteString;
-import java.util.function.BiPredicate;
-import io.stanchion.proto.StreamRecords;
-import io.stanchion.chaos.workload.BridgePlan;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nats.streaming.protobuf.MsgProto;
+import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.LogFiller;
 import io.stanchion.chaos.workload.MessageStamp;
+import io.stanchion.proto.StreamRecords;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
@@ -23,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongPredicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,10 +102,17 @@ public record NodeStore(
                 }
             }
             for (Stream stream : state.streams().all()) {
-                streams.put(stream.config().getName(), read(store, stream.channel(), (sequence, record) -> stream.content().contains(sequence)));
+                streams.put(
+                        stream.config().getName(),
+                        read(
+                                store,
+                                stream.channel(),
+                                (sequence, record) -> stream.content().contains(sequence)));
                 if (stream.config().getName().equals(BridgePlan.VIEWED_STREAM)) {
                     for (String subject : List.of(BridgePlan.VIEW, BridgePlan.BESIDE_VIEW)) {
-                        channels.put(subject, read(store, stream.channel(), (sequence, record) -> hasSubject(record, subject)));
+                        channels.put(
+                                subject,
+                                read(store, stream.channel(), (sequence, record) -> hasSubject(record, subject)));
                     }
                 }
             }
