@@ -53,7 +53,7 @@ public final class Directories {
     public static void tryDelete(Path directory) {
         try {
             delete(directory);
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) { // another run may delete the same leftovers
             return;
         }
     }
