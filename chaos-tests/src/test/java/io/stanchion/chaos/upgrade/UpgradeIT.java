@@ -33,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import picocli.CommandLine;
 
 /**
@@ -42,9 +44,12 @@ import picocli.CommandLine;
 @InSuite(Suite.UPGRADE)
 @Execution(ExecutionMode.CONCURRENT)
 class UpgradeIT {
+    /** The cluster must cause no errors at clients, so it does not share the machine with the other two rounds. */
+    private static final String CPU = "cpu";
+
     private static final long SEED = 1;
 
-    /** A third of the load and twice the pause of the soak, because three rounds run side by side. */
+    /** A third of the load and twice the pause of the soak, because tests run side by side. */
     private static final int PER_SECOND = 100;
 
     private static final Duration PAUSE_MAX = RoundSettings.PAUSE_MAX.multipliedBy(2);
@@ -71,6 +76,7 @@ class UpgradeIT {
     }
 
     @Test
+    @ResourceLock(CPU)
     void shouldUpgradeAClusterNodeByNodeWithoutAnErrorAtAnyClient() throws Exception {
         ClusterRequirements needs = ClusterRequirements.PLAIN.andSettings(SHORT_LOG);
         play("upgrade-cluster", Targets.LEADER, needs, Guarantee.SILENT, (operator, last) -> {
@@ -109,6 +115,7 @@ class UpgradeIT {
     }
 
     @Test
+    @ResourceLock(value = CPU, mode = ResourceAccessMode.READ)
     void shouldUpgradeAStandbyPairAndReplayTheLogOfTheBaseline() throws Exception {
         ClusterRequirements needs = GROUP.ofSize(2).andSettings(SHORT_LOG);
         play("upgrade-standby", Targets.ACTIVE, needs, Guarantee.LONG, (operator, active) -> {
@@ -135,6 +142,7 @@ class UpgradeIT {
 
     /** An SQL store has no JetStream. The group has no standby, which would take the lock whenever the machine stalls for 2 s. */
     @Test
+    @ResourceLock(value = CPU, mode = ResourceAccessMode.READ)
     void shouldUpgradeAnSqlStoreWithItsCacheAndFromTheDatabaseAlone() throws Exception {
         TestDatabase database = TestDatabase.create(Dialect.POSTGRES);
         ClusterRequirements needs = GROUP.ofSize(1)
