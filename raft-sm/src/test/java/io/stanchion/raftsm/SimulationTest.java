@@ -1,9 +1,12 @@
 package io.stanchion.raftsm;
 
+import org.junit.jupiter.api.Timeout;
+import java.util.concurrent.TimeUnit;
 import io.stanchion.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 
 /** Random histories of the machine, one for each of the {@link Seeds}. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES) // a minute of CPU time, and several in the soak
 final class SimulationTest {
     private static final int SEEDS = 1000;
     private static final int JETSTREAM_SEEDS = 150;

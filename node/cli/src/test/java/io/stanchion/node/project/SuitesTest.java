@@ -6,6 +6,7 @@ import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.Suite;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.Test;
 class SuitesTest {
     private static final Pattern TEST_METHOD = Pattern.compile(
             "(?m)^    @(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|SeededTest|JetStreamCheck|ArchTest|Nested)\\b");
+
+    private static final Pattern PARENT = Pattern.compile("(?m)^(?:\\w+ )*class \\w+\\s+extends (\\w+)");
 
     private static final List<Source> SOURCES = Documents.files(".*/src/test/java/.*\\.java").stream()
             .map(file -> new Source(file, Documents.text(file)))
@@ -34,10 +37,12 @@ class SuitesTest {
         }
 
         private boolean hasTests() {
-            String parent = text.replaceFirst("(?s).*?\\n(?:\\w+ )*class \\w+\\s+extends (\\w+).*", "$1");
+            Matcher declaration = PARENT.matcher(text);
+            String parent = declaration.find() ? declaration.group(1) : "";
             return TEST_METHOD.matcher(text).find()
                     || parent.equals("FuzzTarget")
-                    || SOURCES.stream().anyMatch(other -> other.name().equals(parent) && other.hasTests());
+                    || (!parent.isEmpty()
+                            && SOURCES.stream().anyMatch(other -> other.name().equals(parent) && other.hasTests()));
         }
 
         // The default patterns of the two Maven plugins.

@@ -1,5 +1,7 @@
 package io.stanchion.node.server;
 
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.InSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.config.NodeConfig;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * A signal ends the start of a node by interrupting it. The lines that the node and its Raft library log mark the stages of a start: here it
  * is interrupted at one after the other, and from then on at each line, as if somebody pressed Ctrl-C again and again.
  */
+@InSuite(Suite.OPERATIONS)
 class StopDuringStartIT {
     private static final List<String> LOGGERS = List.of("io.stanchion", "org.apache.ratis");
     private static final int STAGES = 24;
