@@ -152,7 +152,7 @@
             </goals>
             <configuration>
               <target>
-                <java classname="io.stanchion.testkit.BuildSummary" classpath="${io.stanchion:testkit:jar}" fork="true" failonerror="true" taskname="tests">
+                <java classname="io.stanchion.testkit.run.BuildSummary" classpath="${io.stanchion:testkit:jar}" fork="true" failonerror="true" taskname="tests">
                   <arg value="${build.log}"/>
                   <arg value="${suite}"/>
                   <arg value="${maven.build.timestamp}"/>

@@ -1,9 +1,9 @@
 package io.stanchion.raftsm;
 
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.TimeUnit;
 import io.stanchion.testkit.Seeds;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Random histories of the machine, one for each of the {@link Seeds}. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES) // a minute of CPU time, and several in the soak

@@ -1,8 +1,8 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.testkit.Revision;
-import io.stanchion.testkit.Shard;
-import io.stanchion.testkit.SoakRecords;
+import io.stanchion.testkit.run.Revision;
+import io.stanchion.testkit.run.Shard;
+import io.stanchion.testkit.run.SoakRecords;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

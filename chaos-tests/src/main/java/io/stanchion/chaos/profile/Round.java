@@ -37,7 +37,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +57,6 @@ final class Round {
     private final List<Finding> findings = new ArrayList<>();
     private final List<ReplicaStatus> replicas = new ArrayList<>();
     private final List<String> times = new ArrayList<>();
-    private final CountDownLatch loadEnded = new CountDownLatch(1);
     private long phaseNanos = System.nanoTime();
     private long askedMillis;
     private long doneMillis;
@@ -79,8 +77,6 @@ final class Round {
             log.error("the round {} could not be run", plan, e);
             findings.add(new Finding(RoundFailure.CLUSTER, "the round could not be run: " + e, List.of()));
             return Verdict.of(settings, History.of(List.of()), findings, false, String.join(", ", times));
-        } finally {
-            loadEnded.countDown();
         }
     }
 
@@ -139,11 +135,6 @@ final class Round {
     /** As few as possible, so that a delivery that is counted wrongly shows. But their ack waits must outlast a stalled connection. */
     private int deliveriesMax() {
         return plan.nemeses().stream().anyMatch(Nemesis::stallsClients) ? 8 : 2;
-    }
-
-    /** Blocks until the clients were told to stop publishing, or the round has failed. Any thread. */
-    void awaitEndOfLoad() throws InterruptedException {
-        loadEnded.await();
     }
 
     /** Returns false if a fault has ended the round. */
@@ -251,7 +242,6 @@ final class Round {
         for (ClientProcess client : clients) {
             client.requestStop();
         }
-        loadEnded.countDown();
         for (ClientProcess client : clients) {
             client.awaitAnswer("stopped", settings.readyMax());
         }

@@ -1,16 +1,14 @@
 package io.stanchion.chaos.profile;
 
 import io.stanchion.chaos.nemesis.model.Nemesis;
-import io.stanchion.testkit.SoakResult;
-import java.util.ArrayList;
+import io.stanchion.testkit.run.SoakResult;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.Queue;
 import java.util.function.Consumer;
 
-/** Runs rounds. One round is under load at a time. The next one starts during its final phase, which is mostly waiting for client timeouts. */
+/** Runs rounds one after the other. Rounds that overlap starve each other on two cores, and their stalls then excuse every pause. */
 public final class Rounds {
     private Rounds() {}
 
@@ -30,39 +28,14 @@ public final class Rounds {
     /**
      * Returns when every fault has a result. If a fault ends its round early, the faults without a result get a new round.
      *
-     * @param onVerdict called as soon as a round is over, possibly on several threads at once
+     * @param onVerdict called as soon as a round is over
      */
     public static void play(List<RoundSettings> rounds, Consumer<Verdict> onVerdict) throws InterruptedException {
-        List<RoundSettings> due = rounds;
+        Queue<RoundSettings> due = new ArrayDeque<>(rounds);
         while (!due.isEmpty()) {
-            due = playOnce(due, onVerdict).stream()
-                    .flatMap(verdict -> verdict.remainder().stream())
-                    .toList();
+            Verdict verdict = new Round(due.remove()).execute();
+            onVerdict.accept(verdict);
+            verdict.remainder().ifPresent(due::add);
         }
-    }
-
-    private static List<Verdict> playOnce(List<RoundSettings> rounds, Consumer<Verdict> onVerdict)
-            throws InterruptedException {
-        List<Future<Verdict>> started = new ArrayList<>();
-        for (RoundSettings settings : rounds) {
-            Round round = new Round(settings);
-            FutureTask<Verdict> task = new FutureTask<>(() -> {
-                Verdict verdict = round.execute();
-                onVerdict.accept(verdict);
-                return verdict;
-            });
-            started.add(task);
-            new Thread(task, "round").start();
-            round.awaitEndOfLoad();
-        }
-        List<Verdict> verdicts = new ArrayList<>();
-        for (Future<Verdict> verdict : started) {
-            try {
-                verdicts.add(verdict.get());
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("a round has no verdict", e.getCause());
-            }
-        }
-        return verdicts;
     }
 }

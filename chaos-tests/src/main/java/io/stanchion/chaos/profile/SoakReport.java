@@ -2,12 +2,12 @@ package io.stanchion.chaos.profile;
 
 import io.stanchion.chaos.nemesis.Nemeses;
 import io.stanchion.chaos.nemesis.model.Nemesis;
-import io.stanchion.testkit.Revision;
-import io.stanchion.testkit.Shard;
-import io.stanchion.testkit.SoakRecords;
-import io.stanchion.testkit.SoakResult;
-import io.stanchion.testkit.SoakResult.Kind;
-import io.stanchion.testkit.SoakResult.Outcome;
+import io.stanchion.testkit.run.Revision;
+import io.stanchion.testkit.run.Shard;
+import io.stanchion.testkit.run.SoakRecords;
+import io.stanchion.testkit.run.SoakResult;
+import io.stanchion.testkit.run.SoakResult.Kind;
+import io.stanchion.testkit.run.SoakResult.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.chaos.nemesis.Nemeses;
 import io.stanchion.chaos.nemesis.model.Nemesis;
-import io.stanchion.testkit.Shard;
-import io.stanchion.testkit.SoakRecords;
-import io.stanchion.testkit.SoakResult;
-import io.stanchion.testkit.SoakResult.Kind;
-import io.stanchion.testkit.SoakResult.Outcome;
+import io.stanchion.testkit.run.Shard;
+import io.stanchion.testkit.run.SoakRecords;
+import io.stanchion.testkit.run.SoakResult;
+import io.stanchion.testkit.run.SoakResult.Kind;
+import io.stanchion.testkit.run.SoakResult.Outcome;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

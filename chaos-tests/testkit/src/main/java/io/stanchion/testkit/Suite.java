@@ -54,7 +54,8 @@ public enum Suite {
                 .map(Suite::named);
     }
 
-    static Suite named(String name) {
+    /** @throws IllegalArgumentException if there is no such suite */
+    public static Suite named(String name) {
         return Stream.of(values())
                 .filter(suite -> suite.toString().equals(name))
                 .findFirst()
@@ -63,7 +64,7 @@ public enum Suite {
     }
 
     /** How long the whole command may take on two idle cores, compilation included. */
-    Duration budget() {
+    public Duration budget() {
         return Duration.ofMinutes(
                 switch (this) {
                     case GATE -> 12;

@@ -1,6 +1,7 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
-import io.stanchion.testkit.SoakResult.Kind;
+import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.run.SoakResult.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;

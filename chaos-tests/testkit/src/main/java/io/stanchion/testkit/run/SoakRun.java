@@ -1,7 +1,8 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
-import io.stanchion.testkit.SoakResult.Kind;
-import io.stanchion.testkit.SoakResult.Outcome;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.run.SoakResult.Kind;
+import io.stanchion.testkit.run.SoakResult.Outcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

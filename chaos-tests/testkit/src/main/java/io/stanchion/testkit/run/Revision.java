@@ -1,4 +1,4 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,12 +1,13 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
-import static io.stanchion.testkit.SoakResult.Kind.FAULTS;
-import static io.stanchion.testkit.SoakResult.Kind.SEEDS;
+import static io.stanchion.testkit.run.SoakResult.Kind.FAULTS;
+import static io.stanchion.testkit.run.SoakResult.Kind.SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
-import io.stanchion.testkit.SoakResult.Outcome;
+import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.run.SoakResult.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

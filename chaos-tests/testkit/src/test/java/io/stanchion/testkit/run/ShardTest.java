@@ -1,4 +1,4 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

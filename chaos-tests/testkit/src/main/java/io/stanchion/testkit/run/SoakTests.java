@@ -1,9 +1,8 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
-import io.stanchion.testkit.SoakResult.Kind;
-import io.stanchion.testkit.SoakResult.Outcome;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.run.SoakResult.Kind;
+import io.stanchion.testkit.run.SoakResult.Outcome;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.platform.commons.util.ExceptionUtils;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestSource;
@@ -118,9 +118,7 @@ final class SoakTests implements TestExecutionListener {
     }
 
     private static String describe(Throwable failure) {
-        StringWriter trace = new StringWriter();
-        failure.printStackTrace(new PrintWriter(trace));
-        return trace.toString().replaceFirst("^java.lang.AssertionError: \\s*", "");
+        return ExceptionUtils.readStackTrace(failure).replaceFirst("^java.lang.AssertionError: \\s*", "");
     }
 
     /** The outermost class that runs a test. */

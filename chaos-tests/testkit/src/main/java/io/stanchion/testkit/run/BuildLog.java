@@ -1,4 +1,4 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

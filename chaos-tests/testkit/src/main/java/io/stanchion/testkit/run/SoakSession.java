@@ -1,4 +1,4 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;

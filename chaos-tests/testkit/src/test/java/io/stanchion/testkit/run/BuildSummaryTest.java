@@ -1,9 +1,10 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.testkit.BuildSummary.ClassTime;
-import io.stanchion.testkit.BuildSummary.Skip;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.run.BuildSummary.ClassTime;
+import io.stanchion.testkit.run.BuildSummary.Skip;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,8 +1,10 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,5 +1,6 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
+import io.stanchion.testkit.Suite;
 import java.util.Optional;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;

@@ -1,4 +1,4 @@
-package io.stanchion.testkit;
+package io.stanchion.testkit.run;
 
 import java.util.Locale;
 import java.util.Map;
