@@ -40,7 +40,13 @@ class StallCheckersTest {
         assertFound(new AckPause(), standstill(CONTROLLER, 12, 27), standstill("other", 12, 27));
         assertFound(new AckPause(), standstill(CLIENT, 1, 16));
         assertExcused(new AckPause(), standstill(CLIENT, 13, 19));
-        assertExcused(new AckPause(), new Stall(nanos(12), nanos(27), nanos(10)).toEvent(CLIENT));
+    }
+
+    @Test
+    void shouldNotExcuseAPauseByCpuStarvation() {
+        add(publish(12, Phase.INVOKE, 11), publish(27, Phase.OK, 11));
+
+        assertFound(new AckPause(), new Stall(nanos(12), nanos(27), nanos(10)).toEvent(CLIENT));
     }
 
     @Test

@@ -12,8 +12,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When the clients and the controller could not run. The nodes have no meter, so a pause of a node alone excuses nothing. The machine has stalled if
+ * When the clients and the controller stood still. The nodes have no meter, so a pause of a node alone excuses nothing. The machine has stalled if
  * the controller and a client have stalled together.
+ *
+ * <p>CPU starvation does not count. On two slow cores, the nodes and clients of a round starve each other for most of its time, and that would
+ * excuse nearly every pause.
  */
 public final class Stalls {
     /** The shortest election timeout of the nodes. */
@@ -29,6 +32,7 @@ public final class Stalls {
     public static Stalls of(History history) {
         Stalls stalls = new Stalls();
         history.select(Action.STALL, Phase.INFO)
+                .filter(event -> Stall.of(event).isStandstill())
                 .forEach(event -> stalls.byProcess
                         .computeIfAbsent(event.process(), process -> new ArrayList<>())
                         .add(Stall.of(event)));
@@ -68,7 +72,7 @@ public final class Stalls {
     /** The first moment from this one on at which a process did not stand still. */
     public long resumedNanos(String process, long nanos) {
         return ofProcess(process).stream()
-                .filter(stall -> stall.isStandstill() && stall.fromNanos() <= nanos)
+                .filter(stall -> stall.fromNanos() <= nanos)
                 .mapToLong(Stall::toNanos)
                 .reduce(nanos, Math::max);
     }
@@ -76,8 +80,7 @@ public final class Stalls {
     /** The standstills of the machine that were long enough for the nodes to suspect each other. */
     public List<Stall> machineStandstills() {
         return ofProcess(History.CONTROLLER).stream()
-                .filter(stall -> stall.isStandstill()
-                        && lostByMachineNanos(stall.fromNanos(), stall.toNanos()) >= ELECTION_NANOS)
+                .filter(stall -> lostByMachineNanos(stall.fromNanos(), stall.toNanos()) >= ELECTION_NANOS)
                 .toList();
     }
 
