@@ -116,8 +116,8 @@ class SoakRunTest {
 
     /** Runs this class as the soak would, and returns the number of tests. */
     private long launch() throws IOException {
-        Path source = directory.resolve("checkout/module/src/test/java/io/stanchion/testkit/SoakRunTest.java");
-        Files.createDirectories(directory.resolve("checkout/module/src/test/java/io/stanchion/testkit"));
+        Path source = directory.resolve("checkout/module/src/test/java/io/stanchion/testkit/run/SoakRunTest.java");
+        Files.createDirectories(source.getParent());
         Files.writeString(source, "@SeededTest");
         SoakTests soak = new SoakTests(run("one", Shard.WHOLE), RandomizedTests.in(directory.resolve("checkout")));
         SummaryGeneratingListener summary = new SummaryGeneratingListener();
