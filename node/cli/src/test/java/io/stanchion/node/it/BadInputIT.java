@@ -178,10 +178,6 @@ class BadInputIT extends ClusterTestBase {
         }
     }
 
-    private static void write(Socket socket, String text) throws IOException {
-        socket.getOutputStream().write(text.getBytes(US_ASCII));
-    }
-
     private Socket open() throws IOException {
         Socket socket = new Socket();
         int port = cluster().nodes().get(0).clientPort();
