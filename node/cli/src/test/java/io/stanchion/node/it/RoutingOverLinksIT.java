@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -101,6 +102,8 @@ class RoutingOverLinksIT {
                         .requestWithTimeout(subject, new byte[0], Duration.ofMillis(500))
                         .get();
                 return false;
+            } catch (CancellationException e) {
+                return false; // a timeout: the request has crossed the end of the interest on a link
             } catch (ExecutionException e) {
                 return e.getCause() instanceof JetStreamStatusException status
                         && status.getStatus().isNoResponders();
