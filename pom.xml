@@ -34,11 +34,12 @@
     <suite.selected>${suite}</suite.selected>
     <seeds.fresh>0</seeds.fresh>
     <!-- Test JVMs exit before C2 pays off; without C2 the code cache would be only 48 MB. Tests block threads of the common pool, so its size must not depend on the machine. -->
-    <test.jvm.options>-Xmx1536m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options}</test.jvm.options>
+    <test.jvm.options>-Xmx1536m -XX:MetaspaceSize=256m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options} ${test.os.options}</test.jvm.options>
     <test.jdk.options/>
+    <test.os.options/>
     <!-- Unit tests compute, and integration tests mostly wait. -->
     <test.jvms>2</test.jvms>
-    <it.jvms>3</it.jvms>
+    <it.jvms>4</it.jvms>
     <!-- The methods of a class with @Execution(CONCURRENT) run side by side. Their number does not depend on the machine, because they wait. -->
     <test.concurrency>
       junit.jupiter.execution.parallel.enabled = true
@@ -640,6 +641,18 @@
       <properties>
         <test.jvms>1</test.jvms>
         <it.jvms>1</it.jvms>
+      </properties>
+    </profile>
+    <!-- As in the launcher: huge pages save CPU time, above all in a virtual machine. -->
+    <profile>
+      <id>huge-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <test.os.options>-XX:+UseTransparentHugePages</test.os.options>
       </properties>
     </profile>
     <!-- As in the launcher: without these flags, each test JVM warns about Netty, Protobuf and RocksDB. -->

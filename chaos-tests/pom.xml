@@ -124,25 +124,6 @@
               </target>
             </configuration>
           </execution>
-          <!-- The tests start a hundred nodes, and each takes half the processor time with a startup cache. -->
-          <execution>
-            <id>startup-cache</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <target>
-                <exec executable="${project.basedir}/../deploy/bin/stanchion" failonerror="false">
-                  <arg value="prepare"/>
-                  <env key="STANCHION_JAVA" value="${java.home}/bin/java"/>
-                  <env key="STANCHION_JVM_PROFILE" value="small"/>
-                  <env key="STANCHION_BUILD" value="off"/>
-                </exec>
-              </target>
-            </configuration>
-          </execution>
           <!-- This module is built last, so this ends "mvn verify". -->
           <execution>
             <id>summary</id>

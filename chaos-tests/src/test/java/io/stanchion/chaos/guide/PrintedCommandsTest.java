@@ -15,6 +15,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 
@@ -27,6 +28,7 @@ class PrintedCommandsTest {
     private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|'[^']*'|\\S+");
     private static final Pattern POD_ARGUMENTS = Pattern.compile("(?m)^ *args:\\n((?: *[-#] .*\\n)+)");
 
+    private final CommandLine commands = CommandTree.create();
     private final List<String> problems = new ArrayList<>();
     private int checked;
 
@@ -82,14 +84,14 @@ class PrintedCommandsTest {
     }
 
     /** Chooses the parser as {@code Main} does. */
-    private static void parse(List<String> words) throws InvalidConfigException {
+    private void parse(List<String> words) throws InvalidConfigException {
         if (words.isEmpty() || words.get(0).matches("-.*")) {
             // With -h, the flags are parsed and no file is read.
             new ConfigLoader(Program.STANCHION)
                     .load(Stream.concat(Stream.of("-h"), words.stream()).toArray(String[]::new));
             return;
         }
-        CommandTree.create().parseArgs(words.toArray(String[]::new));
+        commands.parseArgs(words.toArray(String[]::new));
     }
 
     private static List<Path> filesIn(String directory, String suffix) throws IOException {

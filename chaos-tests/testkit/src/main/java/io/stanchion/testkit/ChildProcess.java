@@ -51,7 +51,6 @@ public final class ChildProcess implements AutoCloseable {
         return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
     }
 
-    /** Sends SIGTERM and waits for the exit. SIGKILL follows after the timeout. */
     public boolean isAlive() {
         return process.isAlive();
     }
@@ -60,6 +59,7 @@ public final class ChildProcess implements AutoCloseable {
         return process.pid();
     }
 
+    /** Sends SIGTERM and waits for the exit. SIGKILL follows after the timeout. */
     @Override
     public void close() throws IOException, InterruptedException {
         process.destroy();

@@ -24,16 +24,21 @@ import io.stanchion.proto.Recipient;
 import java.security.Security;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Who may know whom. The rules are those of ARCHITECTURE.md; this module sees every production class. */
 @AnalyzeClasses(packages = "io.stanchion", importOptions = ArchitectureTest.ProductionCode.class)
 class ArchitectureTest {
     static final class ProductionCode implements ImportOption {
+        /** The output of protoc: 500 source files that no rule is about. */
+        private static final Pattern GENERATED = Pattern.compile(".*/io/stanchion/proto/(?!bridge/)\\w+/.*");
+
         @Override
         public boolean includes(Location location) {
             return !location.contains("/test-classes/")
                     && !location.contains("-tests.jar")
+                    && !location.matches(GENERATED)
                     && !location.contains("/io/stanchion/testkit/");
         }
     }
