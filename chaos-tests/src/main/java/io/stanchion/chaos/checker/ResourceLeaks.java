@@ -5,6 +5,8 @@ import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.Phase;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +41,19 @@ public final class ResourceLeaks implements Checker {
             checkResource(sample, "bytes on disk", sample.value(), DISK_MAX, worst);
         });
         List<Finding> findings = new ArrayList<>();
-        findGrowth(input, findings);
-        findHeapGrowth(input, findings);
+        findings.addAll(findGrowth(
+                input.history().select(Action.SAMPLE, Phase.INFO),
+                Event::counter,
+                GROWTH_MAX,
+                Long.MAX_VALUE,
+                "descriptors"));
+        // The heap is measured after a full collection: messages that pass through must retain no memory.
+        findings.addAll(findGrowth(
+                input.history().select(Action.HEAP, Phase.INFO),
+                Event::value,
+                HEAP_GROWTH_MAX,
+                HEAP_MAX,
+                "bytes of heap"));
         worst.forEach((what, sample) -> findings.add(new Finding(name(), what, List.of(sample))));
         return findings;
     }
@@ -51,47 +64,24 @@ public final class ResourceLeaks implements Checker {
         }
     }
 
-    /**
-     * Clients come and go, some files are opened and closed; but a descriptor leak per fault shows at the end of a
-     * round.
-     */
-    private void findGrowth(CheckerInput input, List<Finding> findings) {
-        endsOf(input.history().select(Action.SAMPLE, Phase.INFO).filter(sample -> sample.counter() != Event.NONE))
-                .forEach(firstAndLast ->
-                        checkGrowth(firstAndLast, Event::counter, GROWTH_MAX, Long.MAX_VALUE, "descriptors", findings));
-    }
-
-    /** Checks the heap after a full collection: messages that pass through must retain no memory. */
-    private void findHeapGrowth(CheckerInput input, List<Finding> findings) {
-        endsOf(input.history().select(Action.HEAP, Phase.INFO))
-                .forEach(firstAndLast ->
-                        checkGrowth(firstAndLast, Event::value, HEAP_GROWTH_MAX, HEAP_MAX, "bytes of heap", findings));
-    }
-
-    /** The first and the last sample of one node. */
-    private record FirstAndLast(Event first, Event last) {}
-
-    private static List<FirstAndLast> endsOf(Stream<Event> samples) {
-        return samples.collect(Collectors.groupingBy(Event::party, TreeMap::new, Collectors.toList())).values().stream()
-                .map(ofNode -> new FirstAndLast(ofNode.get(0), ofNode.get(ofNode.size() - 1)))
-                .toList();
-    }
-
-    private void checkGrowth(
-            FirstAndLast firstAndLast,
-            ToLongFunction<Event> figure,
-            long growthMax,
-            long max,
-            String what,
-            List<Finding> findings) {
-        long before = figure.applyAsLong(firstAndLast.first);
-        long after = figure.applyAsLong(firstAndLast.last);
-        if (after > max || after - before > growthMax) {
-            findings.add(new Finding(
-                    name(),
-                    "node " + firstAndLast.first.party() + " had " + before + " " + what
-                            + " before the first fault and " + after + " after the last",
-                    List.of(firstAndLast.first, firstAndLast.last)));
-        }
+    /** Compares the first sample of each node with its highest one. The last one would miss a leak if a later fault restarts the node. */
+    private List<Finding> findGrowth(
+            Stream<Event> samples, ToLongFunction<Event> figure, long growthMax, long max, String what) {
+        List<Finding> findings = new ArrayList<>();
+        samples.filter(sample -> figure.applyAsLong(sample) != Event.NONE)
+                .collect(Collectors.groupingBy(Event::party, TreeMap::new, Collectors.toList()))
+                .forEach((node, ofNode) -> {
+                    Event highest = Collections.max(ofNode, Comparator.comparingLong(figure));
+                    long before = figure.applyAsLong(ofNode.get(0));
+                    long after = figure.applyAsLong(highest);
+                    if (after > max || after - before > growthMax) {
+                        findings.add(new Finding(
+                                name(),
+                                "node " + node + " had " + before + " " + what + " before the first fault and " + after
+                                        + " later",
+                                List.of(ofNode.get(0), highest)));
+                    }
+                });
+        return findings;
     }
 }

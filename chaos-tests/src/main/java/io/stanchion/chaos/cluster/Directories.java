@@ -3,7 +3,9 @@ package io.stanchion.chaos.cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -58,11 +60,21 @@ public final class Directories {
         }
     }
 
-    /** The files below a directory whose names start with the prefix. */
+    /** The files below a directory whose names start with the prefix. Files may be deleted meanwhile. */
     public static List<Path> find(Path directory, String prefix) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(path -> path.getFileName().toString().startsWith(prefix))
-                    .toList();
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.toList()) {
+                if (entry.getFileName().toString().startsWith(prefix)) {
+                    found.add(entry);
+                }
+                if (Files.isDirectory(entry)) {
+                    found.addAll(find(entry, prefix));
+                }
+            }
+            return found;
+        } catch (NoSuchFileException e) {
+            return List.of();
         }
     }
 }

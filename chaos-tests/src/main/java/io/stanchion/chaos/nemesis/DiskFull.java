@@ -89,10 +89,13 @@ final class DiskFull {
 
     private static void exhaust(
             List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
-            throws InterruptedException {
+            throws InterruptedException, IOException {
+        NodeProcess other = cluster.followersOf(chosen.get(0)).get(0);
         try {
             fill(chosen, random.nextLong(LAST_BYTES), cluster, faults);
-            FaultDuration.between(5_000, 15_000, random);
+            // The usual load would fit into the rest, and into the space that the log has preallocated.
+            LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(other), 4 * LAST_BYTES);
+            Await.tryUntil(LIMIT, () -> chosen.stream().noneMatch(NodeProcess::isAlive));
         } finally {
             empty(chosen, cluster, faults);
         }

@@ -77,6 +77,10 @@ record LatentCorruption(Part part) implements Nemesis {
         Restarts.clearQuarantineHistory(node);
         LogMark before = LogMark.of(node);
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+            if (open.length() == 0) { // the node has just deleted the file, and opening has created it again
+                Files.deleteIfExists(file);
+                return false;
+            }
             long half = open.length() / 2; // the rest of a table includes the parts that are read on opening
             FileCorruption.flipBit(open, random.nextLong(half), random);
         }

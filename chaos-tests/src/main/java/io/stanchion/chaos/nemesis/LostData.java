@@ -181,7 +181,7 @@ final class LostData {
         NodeProcess node = chosen.get(0);
         LogMark before = LogMark.of(node);
         try {
-            LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(cluster.awaitLeader(LIMIT)));
+            LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(cluster.awaitLeader(LIMIT)), LogFiller.PURGE_BYTES);
             List<Path> files = List.of();
             for (int attempt = 0; attempt < ATTEMPTS_MAX && files.isEmpty(); attempt++) {
                 files = interruptInstall(node, faults);
@@ -218,6 +218,7 @@ final class LostData {
 
     private static List<Path> arrivingFiles(NodeProcess node) {
         return Directories.files(node.dataDirectory().resolve("install")).stream()
+                .filter(file -> !file.endsWith("accepted")) // this marker stays after the installation
                 .filter(file -> file.toFile().length() > 0)
                 .toList();
     }
@@ -236,7 +237,7 @@ final class LostData {
             Directories.copy(database, copy);
             node.start();
             node.awaitReady(LIMIT);
-            LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(cluster.awaitLeader(LIMIT)));
+            LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(cluster.awaitLeader(LIMIT)), LogFiller.PURGE_BYTES);
             FaultDuration.between(2_000, 4_000, random);
         } finally {
             node.terminate(LIMIT);

@@ -6,7 +6,6 @@ import io.stanchion.chaos.cluster.NodeException;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -101,9 +100,6 @@ final class Restarts {
      * a new disk.
      */
     static void clearQuarantineHistory(NodeProcess node) throws IOException {
-        if (!Files.isDirectory(node.dataDirectory())) {
-            return;
-        }
         for (Path directory : Directories.find(node.dataDirectory(), "quarantined-")) {
             Directories.delete(directory);
         }

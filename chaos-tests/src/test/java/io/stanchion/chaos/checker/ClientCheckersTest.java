@@ -339,11 +339,13 @@ class ClientCheckersTest {
     }
 
     @Test
-    void shouldFindFilesThatAreLeftOpenByEachFault() {
+    void shouldFindFilesThatAreLeftOpenByAFaultAlthoughALaterOneRestartsTheNode() {
         checkerInputFixture.events.add(
                 CheckerInputFixture.event(1, Phase.INFO, Action.SAMPLE, 0, "a").message(-1, 200));
         checkerInputFixture.events.add(
                 CheckerInputFixture.event(12, Phase.INFO, Action.SAMPLE, 0, "a").message(-1, 400));
+        checkerInputFixture.events.add(
+                CheckerInputFixture.event(13, Phase.INFO, Action.SAMPLE, 0, "a").message(-1, 200));
 
         assertThat(checkerInputFixture.checkedBy(new ResourceLeaks())).hasSize(1);
     }

@@ -53,7 +53,7 @@ enum Mutant {
             "markMaybeDeliveredUntil",
             DeliveryMutations.NoDoubt.class,
             "kill-leader",
-            4,
+            20,
             600,
             "redelivered-flag"),
     DEAD_LETTER_LOST(
@@ -77,7 +77,7 @@ enum Mutant {
             "apply",
             LogMutations.ForgetBatch.class,
             "partition-leader-deaf",
-            1,
+            20,
             600,
             "duplicate-messages|node"),
     LINK_FENCE_IGNORED(

@@ -24,7 +24,7 @@ record Operator(ProcessCluster cluster, FaultLog faults) {
     /** Afterwards, earlier data is only in the database of each node. */
     void purgeLog() throws IOException, InterruptedException {
         faults.record("filling the log");
-        LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(cluster.nodes().get(0)));
+        LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(cluster.nodes().get(0)), LogFiller.PURGE_BYTES);
         for (NodeProcess node : cluster.nodes()) {
             waitFor("a purged log")
                     .untilAsserted(() -> assertThat(Directories.files(node.dataDirectory()))
