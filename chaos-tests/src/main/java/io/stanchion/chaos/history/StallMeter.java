@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * scheduler prefers threads that have slept. So once a second the thread also computes, and compares the elapsed time with its CPU time.
  */
 public final class StallMeter {
-    /** From this factor on, the machine counts as slow. Three nodes and their clients stay below it on two CPUs. */
+    /** From this factor on, the machine counts as slow. */
     public static final double SLOW = 3;
 
     static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -85,6 +85,12 @@ public final class StallMeter {
     public synchronized double averageSlowness() {
         long runningNanos = runningNanos();
         return runningNanos == 0 ? 1 : (double) (seenNanos - startNanos) / runningNanos;
+    }
+
+    /** How many times longer than on an idle machine computing has taken in the last two seconds; at least 1. */
+    public synchronized double currentSlowness() {
+        wasRead = true;
+        return Math.max(1, slowness);
     }
 
     /** The stalls up to now, without the first {@code skipped} ones. */

@@ -79,7 +79,10 @@ public final class Chaos implements Callable<Integer> {
     @Option(names = "--jvm", paramLabel = "PROFILE", description = "For profile one: small (the default) or large.")
     private JvmProfile jvm = JvmProfile.SMALL;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Publishes per second (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Publishes per second while the CPUs keep up (default: ${DEFAULT-VALUE}).")
     private int rate = RoundSettings.PER_SECOND;
 
     @Option(

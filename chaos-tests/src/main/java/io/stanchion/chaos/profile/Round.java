@@ -48,6 +48,9 @@ final class Round {
     /** Behind a link there is no prefetch. On a busy machine, a subscriber with a window of one then falls far behind. */
     private static final Duration REST_LIMIT_BEHIND_LINK = Duration.ofMinutes(3);
 
+    /** Two ack waits, so that the first fault meets redeliveries. */
+    private static final Duration WARM_UP = Duration.ofSeconds(4);
+
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(2);
 
     private final RoundPlan plan;
@@ -141,11 +144,12 @@ final class Round {
     private boolean injectUnderLoad(ProcessCluster cluster, HistoryWriter history)
             throws IOException, InterruptedException {
         Random random = new Random(plan.seed());
+        weighHeaps(cluster, history);
+        cluster.awaitReady(settings.readyMax());
         startClients(cluster, random);
         endPhase("clients");
-        pass(BETWEEN_FAULTS);
+        pass(WARM_UP);
         sample(cluster, history);
-        weighHeapsUnderLoad(cluster, history);
         endPhase("warm-up");
         for (int i = 0; i < plan.nemeses().size(); i++) {
             Nemesis nemesis = plan.nemeses().get(i);
@@ -378,20 +382,13 @@ final class Round {
                 .forEach(node -> history.append(NodeSample.take(history.event(Phase.INFO, Action.SAMPLE, 0), node)));
     }
 
-    /** The full collections can make another node serve the links, which loses requests. So linked nodes are weighed only at rest. */
-    private static void weighHeapsUnderLoad(ProcessCluster cluster, HistoryWriter history) {
-        if (!cluster.isLinked()) {
-            weighHeaps(cluster, history);
-        }
-    }
-
+    /** Only without load: the full collections would be a fault of their own. */
     private static void weighHeaps(ProcessCluster cluster, HistoryWriter history) {
-        for (NodeProcess node : cluster.nodes()) {
-            NodeSample.heapBytes(node)
-                    .ifPresent(bytes -> history.append(history.event(Phase.INFO, Action.HEAP, 0)
-                            .on("", node.id())
-                            .stored(Event.NONE, bytes, false)));
-        }
+        cluster.nodes().parallelStream()
+                .forEach(node -> NodeSample.heapBytes(node)
+                        .ifPresent(bytes -> history.append(history.event(Phase.INFO, Action.HEAP, 0)
+                                .on("", node.id())
+                                .stored(Event.NONE, bytes, false))));
     }
 
     private static Event note(HistoryWriter history, String fault) {

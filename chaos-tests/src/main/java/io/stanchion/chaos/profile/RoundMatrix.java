@@ -1,5 +1,7 @@
 package io.stanchion.chaos.profile;
 
+import static io.stanchion.chaos.cluster.ClusterVariant.PLAIN;
+
 import io.stanchion.chaos.cluster.ClusterVariant;
 import io.stanchion.chaos.cluster.JvmProfile;
 import io.stanchion.chaos.nemesis.Nemeses;
@@ -19,18 +21,20 @@ final class RoundMatrix {
     private static final ClusterVariant TLS = new ClusterVariant(true, JvmProfile.SMALL);
     private static final ClusterVariant LARGE = new ClusterVariant(false, JvmProfile.LARGE);
     private static final ClusterVariant LARGE_TLS = new ClusterVariant(true, JvmProfile.LARGE);
-    private static final List<ClusterVariant> VARIANTS = List.of(ClusterVariant.PLAIN, LARGE, TLS, LARGE_TLS);
+
+    /** One round in four has the large profile. On two cores, its C2 compiler makes a round take twice as long. */
+    private static final List<ClusterVariant> VARIANTS = List.of(PLAIN, TLS, PLAIN, LARGE_TLS, TLS, PLAIN, TLS, LARGE);
 
     /**
      * The rounds of every build. A fault that has failed in the soak is added here. The last fault loses no requests, so the run does not end
      * with a wait for client timeouts.
      */
     static final List<RoundPlan> GATE = List.of(
-            round(3, ClusterVariant.PLAIN, "power-cut-all"),
-            round(4, ClusterVariant.PLAIN, "kill-minority-of-five"),
+            round(3, PLAIN, "power-cut-all"),
+            round(4, PLAIN, "kill-minority-of-five"),
             round(
                     1990578931,
-                    LARGE_TLS,
+                    TLS,
                     // Messages for the subscribers of a frozen node became dead letters.
                     "pause-leader",
                     "kill-leader",

@@ -210,8 +210,7 @@ public final class ClientMain {
     }
 
     private void publishAll() {
-        long interval = TimeUnit.SECONDS.toNanos(1) / plan.perSecond();
-        long due = System.nanoTime();
+        Pacer pacer = new Pacer(plan.perSecond());
         for (int round = 0; !stopped.get(); round++) {
             try {
                 synchronized (publishers) {
@@ -220,9 +219,7 @@ public final class ClientMain {
             } catch (InterruptedException e) {
                 lost.set(true); // only the library interrupts, after a timeout
             }
-            // After a stall the writers don't catch up: a storm would hide what the server does by itself.
-            due = Math.max(due + interval, System.nanoTime());
-            LockSupport.parkNanos(due - System.nanoTime());
+            pacer.awaitNext();
         }
     }
 

@@ -38,7 +38,10 @@ public final class ClientProcess implements AutoCloseable {
                 "-Xmx96m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                "-Dlog4j2.configurationFile=classpath:io/stanchion/chaos/log4j2.xml",
+                // Configuring Log4j would be a large part of the start.
+                "-Dlog4j.provider=org.apache.logging.log4j.simple.internal.SimpleProvider",
+                "-Dlog4j2.simplelogLevel=WARN",
+                "-Dlog4j2.simplelogShowdatetime=true",
                 "-cp",
                 System.getProperty("java.class.path"),
                 ClientMain.class.getName()));

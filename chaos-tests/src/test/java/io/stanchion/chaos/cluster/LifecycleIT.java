@@ -29,7 +29,7 @@ class LifecycleIT {
     private Path directory;
 
     @Test
-    void shouldStopWithStatusZeroAndFindItsMessagesAgain() throws Exception {
+    void shouldStopWithStatusZeroAndFindItsMessagesAgainWithTheOtherJvmProfile() throws Exception {
         try (ProcessCluster single = ProcessCluster.startOfSize(1)) {
             NodeProcess node = single.nodes().get(0);
             try (StreamingSession session = open(single, node)) {
@@ -39,6 +39,7 @@ class LifecycleIT {
             }
             assertThat(node.terminate(TIMEOUT)).isZero();
 
+            node.change(Installation.launcher(), Map.of("STANCHION_JVM_PROFILE", JvmProfile.LARGE.label()));
             node.start();
             node.awaitReady(TIMEOUT);
             try (StreamingSession session = open(single, node)) {

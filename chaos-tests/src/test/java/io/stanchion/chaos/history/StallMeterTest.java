@@ -33,6 +33,7 @@ class StallMeterTest {
 
         assertThat(meter.runningNanos()).isCloseTo(60 * SECOND, within(SECOND));
         assertThat(meter.stallsAfter(0)).isEmpty();
+        assertThat(meter.currentSlowness()).isBetween(2.0, 2.5);
     }
 
     @Test

@@ -35,9 +35,11 @@ class RoundMatrixTest {
     }
 
     @Test
-    void shouldRunARoundInEveryVariantWithinFourSeeds() {
-        assertThat(LongStream.range(0, 4).mapToObj(seed -> rounds(seed).get(0).variant()))
-                .doesNotHaveDuplicates();
+    void shouldRunARoundInEveryVariantWithinEightSeeds() {
+        assertThat(LongStream.range(0, 8)
+                        .mapToObj(seed -> rounds(seed).get(0).variant())
+                        .distinct())
+                .hasSize(4);
     }
 
     @ParameterizedTest

@@ -14,6 +14,7 @@ import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.Connections;
+import io.stanchion.chaos.workload.Pacer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The JetStream clients of one client process. Requests start at a fixed rate, each on a thread of its own, so they continue while a node is
+ * The JetStream clients of one client process. Requests start at the rate of a {@link Pacer}, each on a thread of its own, so they continue while a node is
  * silent. The main thread of the process calls the methods.
  *
  * <p>The main connection fails over to other nodes. Half of the Key-Value requests use connections that are pinned to one node, so that every node
@@ -190,14 +191,14 @@ public final class JetStreamWorkload {
                 () -> logPublisher.repeat(random),
                 () -> anyKeyValue().compareAndSet(anyKey()),
                 () -> anyKeyValue().get(anyKey()));
-        long intervalNanos = TimeUnit.SECONDS.toNanos(PUBLISHES_PER_REQUEST) / plan.perSecond();
+        Pacer pacer = new Pacer((double) plan.perSecond() / PUBLISHES_PER_REQUEST);
         for (int i = 0; !stopped.get(); i++) {
             threads.execute(cycle.get(i % cycle.size()));
             if (i % BRIDGE_EVERY == 0) {
                 String channel = BRIDGE_CYCLE.get(i / BRIDGE_EVERY % BRIDGE_CYCLE.size());
                 threads.execute(publisherOf(channel)::publishWithoutId);
             }
-            LockSupport.parkNanos(intervalNanos);
+            pacer.awaitNext();
         }
     }
 
