@@ -19,9 +19,9 @@ public enum Suite {
     JETSTREAM,
     /** Leaf nodes, gateways and routes between whole nodes and other servers. */
     LINKS,
-    /** SQL, fault tolerance, partitions, auto configuration and an external NATS server. */
+    /** SQL, encryption at rest, partitions and auto configuration. */
     MODES,
-    /** What operators do to a running cluster: commands, membership, planned stops, import and benchmarks. */
+    /** What operators do to a running cluster: commands, membership, planned stops, restore, import and benchmarks. */
     OPERATIONS,
     /** The archives, the program as a process, the Helm chart, the guides and the console in a browser. */
     PACKAGING,

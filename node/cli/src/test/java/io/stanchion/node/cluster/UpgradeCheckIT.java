@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stanchion.node.cli.backup.UpgradeCheck;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.LogBudget;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** What a version says of the data directory of a node before it takes the data over. */
+@InSuite(Suite.OPERATIONS)
 class UpgradeCheckIT extends RaftGroupTestBase {
     private final UpgradeCheck check = new UpgradeCheck(clusterId -> Encryption.off());
 

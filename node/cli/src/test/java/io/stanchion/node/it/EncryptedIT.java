@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.streaming.StreamingConnection;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 
 /** Encryption at rest, as clients and the finder of a disk see it. */
+@InSuite(Suite.MODES)
 @Execution(CONCURRENT)
 class EncryptedIT {
     private static final List<String> ENCRYPT = List.of("encrypt: true", "encryption_key: \"open sesame\"");

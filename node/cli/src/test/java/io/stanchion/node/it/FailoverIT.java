@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.streaming.Message;
 import io.nats.streaming.StreamingConnection;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.BitSet;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each test loses a node of its own cluster. */
+@InSuite(Suite.FAILOVER)
 @Execution(CONCURRENT)
 class FailoverIT {
     private static final int MESSAGES = 100_000;

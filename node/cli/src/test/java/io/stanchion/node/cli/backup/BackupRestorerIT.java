@@ -16,7 +16,9 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.version.LogOrigin;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.store.DatabaseCopy;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
+@InSuite(Suite.OPERATIONS)
 @Execution(CONCURRENT)
 class BackupRestorerIT {
     @TempDir
