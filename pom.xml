@@ -41,11 +41,12 @@
     <test.jvms>2</test.jvms>
     <it.jvms>4</it.jvms>
     <!-- The methods of a class with @Execution(CONCURRENT) run side by side. Their number does not depend on the machine, because they wait. -->
+    <test.threads>6</test.threads>
     <test.concurrency>
       junit.jupiter.execution.parallel.enabled = true
       junit.jupiter.execution.parallel.config.strategy = fixed
-      junit.jupiter.execution.parallel.config.fixed.parallelism = 6
-      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 6
+      junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.threads}
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.threads}
     </test.concurrency>
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>

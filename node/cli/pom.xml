@@ -13,6 +13,11 @@
   <artifactId>node-cli</artifactId>
   <description>The executable: the node as a process, and all commands</description>
 
+  <properties>
+    <!-- A test here starts up to five whole nodes. With six such tests in each JVM, a start can take over a minute on two cores. -->
+    <test.threads>3</test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stanchion</groupId>
