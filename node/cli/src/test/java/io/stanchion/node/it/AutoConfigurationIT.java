@@ -2,7 +2,6 @@ package io.stanchion.node.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.cli.command.ClusterCommand;
 import io.stanchion.testkit.InSuite;
@@ -10,11 +9,9 @@ import io.stanchion.testkit.Suite;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
 import picocli.CommandLine;
 
 /** Clusters without a list of peers, when nodes move, lose their disks or must be kept out. */
-@Execution(CONCURRENT)
 @InSuite(Suite.MODES)
 class AutoConfigurationIT extends AutoConfigurationTestBase {
     @Test

@@ -5,7 +5,6 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
@@ -37,13 +36,11 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code store: SQL} with real processes, ours and nats-streaming-server. */
 @InSuite(Suite.MODES)
-@Execution(CONCURRENT)
 class SqlStoreProcessIT {
     private static final String READY = "Streaming Server is ready";
 
