@@ -3,7 +3,6 @@ package io.stanchion.node.it;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
@@ -31,13 +30,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes the largest messages through every program that reads or writes a database, each in a process with the documented heap. */
 @InSuite(Suite.MODES)
-@Execution(CONCURRENT)
 class SqlLargeMessagesIT {
     private static final String READY = "Streaming Server is ready";
     private static final String KEY = "a key";
