@@ -88,7 +88,7 @@ public final class StallMeter {
     }
 
     /** How many times longer than on an idle machine computing has taken in the last two seconds; at least 1. */
-    public synchronized double currentSlowness() {
+    synchronized double currentSlowness() {
         wasRead = true;
         return Math.max(1, slowness);
     }

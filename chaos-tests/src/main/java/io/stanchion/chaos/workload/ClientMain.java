@@ -5,6 +5,7 @@ import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.history.HistoryWriter;
+import io.stanchion.chaos.history.Pacer;
 import io.stanchion.chaos.history.StallMeter;
 import io.stanchion.chaos.history.StallRecorder;
 import io.stanchion.chaos.workload.jetstream.JetStreamWorkload;

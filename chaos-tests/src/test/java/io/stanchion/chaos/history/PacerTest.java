@@ -1,4 +1,4 @@
-package io.stanchion.chaos.workload;
+package io.stanchion.chaos.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

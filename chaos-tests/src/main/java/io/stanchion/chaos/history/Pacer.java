@@ -1,6 +1,5 @@
-package io.stanchion.chaos.workload;
+package io.stanchion.chaos.history;
 
-import io.stanchion.chaos.history.StallMeter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleSupplier;
