@@ -1,5 +1,6 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.platform.FileOperations;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -92,10 +93,12 @@ public final class NodeDisks implements AutoCloseable {
         }
     }
 
-    /** Removes the file that {@link #fill} has created. */
+    /** Removes the file that {@link #fill} has created. The removal is fsynced, or a later power cut would bring the file back. */
     public void empty(NodeProcess node) {
+        Path disk = planOf(node).diskDirectory();
         try {
-            Files.deleteIfExists(filler(planOf(node).diskDirectory()));
+            Files.deleteIfExists(filler(disk));
+            FileOperations.syncDirectory(disk);
         } catch (IOException e) {
             throw new ClusterException("cannot empty the disk of " + node.id() + ": " + e.getMessage(), e);
         }

@@ -95,7 +95,9 @@ final class DiskFull {
             fill(chosen, random.nextLong(LAST_BYTES), cluster, faults);
             // The usual load would fit into the rest, and into the space that the log has preallocated.
             LogFiller.publish(cluster.clusterId(), cluster.urlsFrom(other), 4 * LAST_BYTES);
-            Await.tryUntil(LIMIT, () -> chosen.stream().noneMatch(NodeProcess::isAlive));
+            if (!Await.tryUntil(LIMIT, () -> chosen.stream().noneMatch(NodeProcess::isAlive))) {
+                faults.record(Targets.names(chosen) + " still runs without disk space");
+            }
         } finally {
             empty(chosen, cluster, faults);
         }
