@@ -33,7 +33,8 @@
     <suite>gate</suite>
     <suite.selected>${suite}</suite.selected>
     <seeds.fresh>0</seeds.fresh>
-    <!-- Test JVMs exit before C2 pays off; without C2 the code cache would be only 48 MB. Tests block threads of the common pool, so its size must not depend on the machine. -->
+    <!-- Test JVMs exit before C2 pays off; without C2 the code cache would be only 48 MB. A large metaspace avoids full collections while classes load.
+         Tests block threads of the common pool, so its size must not depend on the machine. -->
     <test.jvm.options>-Xmx1536m -XX:MetaspaceSize=256m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options} ${test.os.options}</test.jvm.options>
     <test.jdk.options/>
     <test.os.options/>
@@ -644,7 +645,7 @@
         <it.jvms>1</it.jvms>
       </properties>
     </profile>
-    <!-- As in the launcher: huge pages save CPU time, above all in a virtual machine. -->
+    <!-- Huge pages save CPU time, above all in a virtual machine. Where they are turned off, the JVM shall not warn. -->
     <profile>
       <id>huge-pages</id>
       <activation>
@@ -653,7 +654,7 @@
         </file>
       </activation>
       <properties>
-        <test.os.options>-XX:+UseTransparentHugePages</test.os.options>
+        <test.os.options>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.os.options>
       </properties>
     </profile>
     <!-- As in the launcher: without these flags, each test JVM warns about Netty, Protobuf and RocksDB. -->

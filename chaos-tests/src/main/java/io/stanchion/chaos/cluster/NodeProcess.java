@@ -218,7 +218,8 @@ public final class NodeProcess implements AutoCloseable {
 
     private void signal(String name) {
         try {
-            Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start();
+            // The builtin of the shell, because a minimal system has no program "kill".
+            Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
             if (!awaitExit(kill, Duration.ofSeconds(5)) || kill.exitValue() != 0) {
                 throw new ClusterException("kill -" + name + " " + pid() + " failed");
             }

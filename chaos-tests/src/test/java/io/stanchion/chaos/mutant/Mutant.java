@@ -163,8 +163,8 @@ enum Mutant {
 
     /**
      * @param nemesis the fault under which it is found, in a round of {@code seconds}, or of one injection if that
-     *     takes longer
-     * @param rate publishes per second
+     *     takes longer. A bug that needs a request in flight at the moment of the fault gets time for a second injection
+     * @param rate publishes per second while the CPUs keep up
      * @param checkers a pattern of their names
      */
     Mutant(String className, String method, Class<?> advice, String nemesis, int seconds, int rate, String checkers) {

@@ -103,7 +103,7 @@ class RoutingOverLinksIT {
                         .get();
                 return false;
             } catch (CancellationException e) {
-                return false; // a timeout: the request has crossed the end of the interest on a link
+                return false; // a timeout: the request was forwarded before the unsubscribe arrived
             } catch (ExecutionException e) {
                 return e.getCause() instanceof JetStreamStatusException status
                         && status.getStatus().isNoResponders();

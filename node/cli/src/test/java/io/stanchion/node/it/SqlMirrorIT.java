@@ -11,8 +11,6 @@ import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.node.sql.DatabaseServer;
 import io.stanchion.node.sql.Dialect;
 import io.stanchion.node.sql.TestDatabase;
-import io.stanchion.testkit.InSuite;
-import io.stanchion.testkit.Suite;
 import java.net.http.HttpResponse;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -25,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code sql_mirror} on real databases. */
-@InSuite(Suite.MODES)
 @Execution(CONCURRENT)
 class SqlMirrorIT {
     private static final String UP = "stanchion_sql_up 1.0";

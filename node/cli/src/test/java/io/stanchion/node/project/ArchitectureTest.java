@@ -31,8 +31,9 @@ import java.util.stream.Stream;
 @AnalyzeClasses(packages = "io.stanchion", importOptions = ArchitectureTest.ProductionCode.class)
 class ArchitectureTest {
     static final class ProductionCode implements ImportOption {
-        /** The output of protoc: 500 source files that no rule is about. */
-        private static final Pattern GENERATED = Pattern.compile(".*/io/stanchion/proto/(?!bridge/)\\w+/.*");
+        /** The output of protoc: 500 large classes, which take long to read. */
+        private static final Pattern GENERATED = Pattern.compile(
+                ".*/io/stanchion/proto/(admin|command|filestore|ft|jetstream|peer|record|stan|stream)/.*");
 
         @Override
         public boolean includes(Location location) {
@@ -222,7 +223,7 @@ class ArchitectureTest {
             noClasses().should().dependOnClassesThat().resideInAnyPackage("org.postgresql..", "org.mariadb..");
 
     @ArchTest
-    static final ArchRule grpcIsConfined = onlyIn("io.grpc..", "io.stanchion.node.peer..", "io.stanchion.proto.peer..");
+    static final ArchRule grpcIsConfined = onlyIn("io.grpc..", "io.stanchion.node.peer..");
 
     @ArchTest
     static final ArchRule nettysChannelsIsConfined = onlyIn(
