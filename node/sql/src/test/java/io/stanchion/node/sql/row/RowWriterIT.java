@@ -12,6 +12,7 @@ import io.stanchion.proto.filestore.SubState;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,20 @@ class RowWriterIT {
             writer.flush();
             connection.commit();
             assertThat(new Schema(database.sqlSource(), connection).isEmpty()).isTrue();
+        }
+    }
+
+    @Test
+    void shouldThrowAnSqlExceptionIfTheDatabaseEndsTheConnectionDuringABatch() throws Exception {
+        TestDatabase database = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        database.execute("ALTER TABLE Messages ADD CHECK (pg_terminate_backend(pg_backend_pid()))");
+        try (Connection connection = database.sqlSource().connect();
+                RowWriter writer = new RowWriter(database.sqlSource(), connection, PayloadEncryption.NONE)) {
+            writer.addMessage(ORDERS, 1, 1, record(10));
+            writer.addMessage(ORDERS, 2, 2, record(10));
+
+            assertThatThrownBy(writer::flush).isInstanceOf(SQLException.class);
+            assertThat(connection.isClosed()).isTrue();
         }
     }
 
