@@ -22,7 +22,7 @@ final class RoundMatrix {
     private static final ClusterVariant LARGE = new ClusterVariant(false, JvmProfile.LARGE);
     private static final ClusterVariant LARGE_TLS = new ClusterVariant(true, JvmProfile.LARGE);
 
-    /** One round in four has the large profile. On two cores, its C2 compiler makes a round take twice as long. */
+    /** One round in four has the large profile. On two cores, its C2 compiler competes with the nodes. */
     private static final List<ClusterVariant> VARIANTS = List.of(PLAIN, TLS, PLAIN, LARGE_TLS, TLS, PLAIN, TLS, LARGE);
 
     /**

@@ -38,7 +38,7 @@ public final class ClientProcess implements AutoCloseable {
                 "-Xmx96m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                // Configuring Log4j would be a large part of the start.
+                // The simple provider starts without reading a configuration.
                 "-Dlog4j.provider=org.apache.logging.log4j.simple.internal.SimpleProvider",
                 "-Dlog4j2.simplelogLevel=WARN",
                 "-Dlog4j2.simplelogShowdatetime=true",
