@@ -44,8 +44,9 @@ public final class SignalSender {
         }
     }
 
+    /** Uses the builtin of the shell, because a minimal system has no program {@code kill}. */
     private static boolean kill(String signal, long pid) throws IOException, InterruptedException {
-        Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(pid))
+        Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + pid)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
