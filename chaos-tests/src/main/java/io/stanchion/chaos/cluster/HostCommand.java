@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Runs Linux administration tools such as {@code ip}, {@code mount} and {@code perl}. */
 public final class HostCommand {
@@ -38,6 +39,14 @@ public final class HostCommand {
         } catch (ClusterException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Sends a signal such as {@code STOP} with the builtin of the shell, because a minimal system has no program {@code kill}. */
+    public static void signal(String name, List<Long> pids) {
+        run(
+                "sh",
+                "-c",
+                "kill -" + name + " " + pids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
     }
 
     private static Result answerOf(String... command) {

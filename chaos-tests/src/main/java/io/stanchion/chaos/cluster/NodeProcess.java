@@ -217,15 +217,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     private void signal(String name) {
-        try {
-            // The builtin of the shell, because a minimal system has no program "kill".
-            Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
-            if (!awaitExit(kill, Duration.ofSeconds(5)) || kill.exitValue() != 0) {
-                throw new ClusterException("kill -" + name + " " + pid() + " failed");
-            }
-        } catch (IOException e) {
-            throw new ClusterException("cannot run kill: " + e.getMessage(), e);
-        }
+        HostCommand.signal(name, List.of(pid()));
     }
 
     private Process running() {

@@ -9,7 +9,6 @@ import io.stanchion.chaos.nemesis.model.Nemesis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * SIGSTOP to the clients, alone or together with all nodes. The guarantee stays that of a healthy cluster, so these faults also test that the checkers
@@ -42,21 +41,15 @@ record Standstill(String name, boolean includesNodes) implements Nemesis {
         String targets = includesNodes ? "all clients and nodes" : "all clients";
         try {
             faults.record("SIGSTOP " + targets);
-            signal("STOP", pids);
+            HostCommand.signal("STOP", pids);
             FaultDuration.between(LEAST_MILLIS, MOST_MILLIS, random);
             while (!includesNodes && pids.size() > 1) {
-                signal("CONT", List.of(pids.remove(random.nextInt(pids.size()))));
+                HostCommand.signal("CONT", List.of(pids.remove(random.nextInt(pids.size()))));
                 FaultDuration.between(0, STAGGER_MILLIS_MAX, random);
             }
         } finally {
-            signal("CONT", pids);
+            HostCommand.signal("CONT", pids);
             faults.record("SIGCONT " + targets);
         }
-    }
-
-    private static void signal(String name, List<Long> pids) {
-        HostCommand.run(
-                Stream.concat(Stream.of("kill", "-" + name), pids.stream().map(String::valueOf))
-                        .toArray(String[]::new));
     }
 }

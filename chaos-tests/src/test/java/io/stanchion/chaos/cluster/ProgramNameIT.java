@@ -13,6 +13,7 @@ import io.nats.streaming.Subscription;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Signals;
 import io.stanchion.testkit.Suite;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -59,9 +60,8 @@ class ProgramNameIT {
             });
         }
 
-        int signal(String name) throws IOException, InterruptedException {
-            Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start();
-            return kill.waitFor();
+        void signal(String name) throws IOException, InterruptedException {
+            Signals.send(name, process.pid());
         }
 
         int status() throws InterruptedException {

@@ -153,25 +153,16 @@ public final class ReferenceServer implements AutoCloseable {
 
     /** Sends SIGHUP. The server reloads in the background. */
     public void reload() throws IOException, InterruptedException {
-        signal("HUP");
+        Signals.send("HUP", pid());
     }
 
     /** Sends SIGSTOP. The sockets stay open. */
     public void freeze() throws IOException, InterruptedException {
-        signal("STOP");
+        Signals.send("STOP", pid());
     }
 
     public void resume() throws IOException, InterruptedException {
-        signal("CONT");
-    }
-
-    private void signal(String signal) throws IOException, InterruptedException {
-        if (new ProcessBuilder("kill", "-" + signal, Long.toString(pid()))
-                        .start()
-                        .waitFor()
-                != 0) {
-            throw new IOException("cannot send SIG" + signal + " to NATS server " + name + ":\n" + log());
-        }
+        Signals.send("CONT", pid());
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Signals;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,7 +82,7 @@ class SqlStoreProcessIT {
                     window.release();
                 });
             }
-            signal("KILL", server);
+            Signals.send("KILL", server.pid());
             session.getNatsConnection().close();
             if (round == 0) {
                 server.awaitExit(137, TIMEOUT);
@@ -119,10 +120,10 @@ class SqlStoreProcessIT {
         StreamingConnection left = connect("left", 0);
         publish(left, "orders", "a");
 
-        signal("STOP", first);
+        Signals.send("STOP", first.pid());
         left.publish("orders", "stale".getBytes(UTF_8), (guid, failure) -> {});
         second.awaitOutput(READY);
-        signal("CONT", first);
+        Signals.send("CONT", first.pid());
 
         await().until(() -> !first.isAlive());
         assertThat(first.output()).contains("another server has taken the lock");
@@ -140,7 +141,7 @@ class SqlStoreProcessIT {
         session.subscribe("orders", received);
         publish(session, "orders", "a");
 
-        signal("KILL", first);
+        Signals.send("KILL", first.pid());
         Connection nats = session.getNatsConnection();
         await().until(() -> nats.getStatus() == Connection.Status.CONNECTED
                 && nats.getServerInfo().getPort() == firstPort + 1);
@@ -216,10 +217,6 @@ class SqlStoreProcessIT {
         opened.push(server);
         server.awaitOutput(line);
         return server;
-    }
-
-    private static void signal(String name, ChildProcess server) throws Exception {
-        ChildProcess.run(new ProcessBuilder("kill", "-" + name, Long.toString(server.pid())));
     }
 
     private StreamingConnection connect(String clientId, int... members) throws Exception {

@@ -4,6 +4,7 @@ import io.stanchion.raftsm.store.Directories;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Signals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -124,8 +125,7 @@ public final class DatabaseServer implements AutoCloseable {
         process = null;
         if (running != null) {
             if (running.isAlive()) {
-                String signal = dialect == Dialect.POSTGRES ? "-QUIT" : "-TERM";
-                ChildProcess.run(new ProcessBuilder("kill", signal, Long.toString(running.pid())));
+                Signals.send(dialect == Dialect.POSTGRES ? "QUIT" : "TERM", running.pid());
             }
             running.close();
         }

@@ -42,6 +42,7 @@ public final class PublisherProcess {
     public static Optional<RuntimeDirectory> directoryOf(Process process) {
         return RuntimeDirectory.ofOtherProcesses().stream()
                 .filter(directory -> directory.pid() == process.pid())
+                .filter(directory -> Files.isReadable(directory.path())) // not left over by another user
                 .findFirst();
     }
 
