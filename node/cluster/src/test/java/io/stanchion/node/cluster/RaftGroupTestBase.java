@@ -129,6 +129,10 @@ abstract class RaftGroupTestBase {
                 .get(0);
     }
 
+    /**
+     * Equal indexes do not show that the log has ended. After a leader change, the second copy of a batch may be applied after the first one was
+     * answered, and it advances the log's clock. So the digests are awaited, too. Those of a replica that has diverged never become equal.
+     */
     void awaitSameState(long messages) {
         Collection<TestMember> all = running.values();
         awaiting().untilAsserted(() -> {
@@ -138,8 +142,8 @@ abstract class RaftGroupTestBase {
                     .allSatisfy(member -> assertThat(
                                     member.machine().view().totals().messages())
                             .isEqualTo(messages));
+            assertThat(all.stream().map(member -> member.machine().digest()).distinct())
+                    .hasSize(1);
         });
-        assertThat(all.stream().map(member -> member.machine().digest()).distinct())
-                .hasSize(1);
     }
 }
