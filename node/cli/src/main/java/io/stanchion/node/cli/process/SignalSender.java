@@ -37,7 +37,7 @@ public final class SignalSender {
             throw new IOException(
                     "unknown signal \"" + command + "\"; there are stop, quit, term, reopen, reload and ldm");
         }
-        long pid = equals < 0 ? onlyOne(main) : read(text.substring(equals + 1));
+        long pid = equals < 0 ? onlyOne(main) : readPid(text.substring(equals + 1));
         boolean isSent = Platform.hasSignals() ? kill(signal, pid) : sendAsFile(signal, pid);
         if (!isSent) {
             throw new IOException("cannot signal process " + pid + ": it does not exist, or belongs to another user");
@@ -96,14 +96,21 @@ public final class SignalSender {
                 && (first == jvmArguments.size() || jvmArguments.get(first).startsWith("-"));
     }
 
-    private static long read(String text) throws IOException {
+    /** Refuses 0 and negative numbers: to {@code kill}, they mean a process group, and -1 means all processes. */
+    static long readPid(String text) throws IOException {
+        String problem = "\"" + text + "\" is neither the ID of a process nor a file with one";
+        long pid;
         try {
-            String pid = text.matches("\\d+")
-                    ? text
-                    : Files.readString(Path.of(text)).strip();
-            return Long.parseLong(pid);
+            pid = Long.parseLong(
+                    text.matches("\\d+")
+                            ? text
+                            : Files.readString(Path.of(text)).strip());
         } catch (IOException | NumberFormatException | InvalidPathException e) {
-            throw new IOException("\"" + text + "\" is neither the ID of a process nor a file with one", e);
+            throw new IOException(problem, e);
         }
+        if (pid <= 0) {
+            throw new IOException(problem);
+        }
+        return pid;
     }
 }
