@@ -487,7 +487,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
         running().scrub(throttle);
     }
 
-    /** Equal on all replicas that have applied the same entries. Must not be called while an entry is being applied. */
+    /** Equal on all replicas that have applied the same entries. Must not be called during apply, or while a snapshot is taken or installed. */
     public Digest digest() {
         return running().digest();
     }

@@ -30,7 +30,7 @@ class CorruptDirectoryIT {
     @AfterAll
     static void startIt() throws Exception {
         stopped.start();
-        group.awaitSameState();
+        group.awaitAllMessages();
         group.close();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.node.cluster.TestMember.AppliedState;
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.node.raft.Commands;
 import io.stanchion.node.raft.RaftSettings;
@@ -129,21 +130,25 @@ abstract class RaftGroupTestBase {
                 .get(0);
     }
 
-    /**
-     * Equal indexes do not show that the log has ended. After a leader change, the second copy of a batch may be applied after the first one was
-     * answered, and it advances the log's clock. So the digests are awaited, too. Those of a replica that has diverged never become equal.
-     */
+    /** Waits until all members have that many messages and the same applied index. Their digests are compared once, at that index. */
     void awaitSameState(long messages) {
         Collection<TestMember> all = running.values();
-        awaiting().untilAsserted(() -> {
-            assertThat(all.stream().map(member -> member.raft().appliedIndex()).distinct())
-                    .hasSize(1);
-            assertThat(all)
-                    .allSatisfy(member -> assertThat(
-                                    member.machine().view().totals().messages())
-                            .isEqualTo(messages));
-            assertThat(all.stream().map(member -> member.machine().digest()).distinct())
-                    .hasSize(1);
-        });
+        awaiting()
+                .untilAsserted(() -> assertThat(all)
+                        .extracting(member -> member.machine().view().totals().messages())
+                        .containsOnly(messages));
+        List<AppliedState> states = awaiting()
+                .until(
+                        () -> all.stream()
+                                .flatMap(member -> member.appliedState().stream())
+                                .toList(),
+                        found -> found.size() == all.size()
+                                && found.stream()
+                                                .map(AppliedState::index)
+                                                .distinct()
+                                                .count()
+                                        == 1);
+        assertThat(states).containsOnly(states.get(0));
+        assertThat(states.get(0).messages()).isEqualTo(messages);
     }
 }

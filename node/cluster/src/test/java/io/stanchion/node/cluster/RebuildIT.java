@@ -52,12 +52,12 @@ class RebuildIT {
         group.publish(5);
 
         harmed.start();
-        group.awaitSameState();
+        group.awaitAllMessages();
         assertThat(harmed.directory()).isDirectoryContaining("glob:**/quarantined-*");
         harmed.stop();
         harmed.start();
         group.publish(1);
-        group.awaitSameState();
+        group.awaitAllMessages();
     }
 
     @Test
@@ -70,7 +70,7 @@ class RebuildIT {
         publishAndPutBack(copy, harmed);
         assertThat(harmed.corruptionAtStart()).contains("a copy was put in its place");
         harmed.start();
-        group.awaitSameState();
+        group.awaitAllMessages();
     }
 
     /** The one node that answers has started since, and the one that has all acknowledged messages is down. */
@@ -96,7 +96,7 @@ class RebuildIT {
         others.get(1).start();
         first.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         harmed.start();
-        group.awaitSameState();
+        group.awaitAllMessages();
     }
 
     /** It ended when it had the checkpoint, and before Ratis had heard of it. */
@@ -104,18 +104,18 @@ class RebuildIT {
     void shouldGoOnFromACheckpointThatIsAheadOfItsLog() throws Exception {
         TestMember behind = group.follower();
         group.publish(3);
-        group.awaitSameState();
+        group.awaitAllMessages();
         behind.stop();
         group.publish(20);
         pull(group.awaitLeader(), behind);
 
         behind.start();
         group.publish(1);
-        group.awaitSameState();
+        group.awaitAllMessages();
         behind.stop();
         behind.start();
         group.publish(1);
-        group.awaitSameState();
+        group.awaitAllMessages();
     }
 
     private static void pull(TestMember source, TestMember behind) throws IOException {
@@ -138,7 +138,7 @@ class RebuildIT {
         publishAndPutBack(copy, harmed);
         assertThat(harmed.corruptionAtStart()).contains("the Raft log ends at entry");
         harmed.start();
-        group.awaitSameState();
+        group.awaitAllMessages();
     }
 
     @Test
@@ -150,7 +150,7 @@ class RebuildIT {
                 group.publish(1);
             }
         }
-        group.awaitSameState();
+        group.awaitAllMessages();
         assertThat(group.members)
                 .allSatisfy(member -> assertThat(member.directory()).isDirectoryNotContaining("glob:**/quarantined-*"));
     }
@@ -160,7 +160,7 @@ class RebuildIT {
         TestMember follower = group.follower();
         follower.stop();
         follower.start();
-        group.awaitSameState();
+        group.awaitAllMessages();
         assertThat(follower.scrub()).isEmpty();
         DiskCorruption.TABLE_BIT_FLIPPED.to(follower.directory());
         assertThat(follower.scrub()).contains("can't be read");
@@ -178,13 +178,13 @@ class RebuildIT {
         DiskCorruption.appendHalfAnEntry(killed.directory());
         killed.start();
         group.publish(5);
-        group.awaitSameState();
+        group.awaitAllMessages();
         assertThat(killed.directory()).isDirectoryNotContaining("glob:**/quarantined-*");
     }
 
     private void publishAndPutBack(Path copy, TestMember member) throws Exception {
         group.publish(10);
-        group.awaitSameState();
+        group.awaitAllMessages();
         group.awaitTold(member);
         member.stop();
         TestDirectories.delete(member.directory());

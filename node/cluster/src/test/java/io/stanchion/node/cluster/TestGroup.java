@@ -62,7 +62,7 @@ final class TestGroup implements AutoCloseable {
         new RaftAdmin(group.awaitLeader().raft()).transferLeadership();
         group.awaitLeader();
         group.publish(10);
-        group.awaitSameState();
+        group.awaitAllMessages();
         return group;
     }
 
@@ -74,7 +74,7 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
-    void awaitSameState() {
+    void awaitAllMessages() {
         awaiting().untilAsserted(() -> {
             assertThat(running).hasSize(members.size());
             assertThat(running.values())

@@ -25,6 +25,7 @@ import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
+import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.LogBudget;
 import io.stanchion.raftsm.ratis.ReplicaSetup;
@@ -39,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +76,12 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
     private BatchingProposer log;
     private volatile Membership membership;
     private volatile PeerAddresses known;
+
+    /** The applied index when the last write began. While it is still the applied index, an entry is on its way. Guarded by this. */
+    private long appliedBeforeWrite = -1;
+
+    /** The state of a replica after the entry with that index. */
+    record AppliedState(long index, long messages, Digest digest) {}
 
     /** @param group of running members, by node ID */
     TestMember(RaftSettings settings, Path directory, LogBudget budget, Map<String, TestMember> group) {
@@ -253,6 +261,15 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
         return machine;
     }
 
+    /** Empty while an entry is being applied. The next entry waits in {@link #beforeWrite} until this returns. No snapshot may be under way. */
+    synchronized Optional<AppliedState> appliedState() {
+        long index = machine.appliedIndex();
+        if (index == appliedBeforeWrite) {
+            return Optional.empty();
+        }
+        return Optional.of(new AppliedState(index, machine.view().totals().messages(), machine.digest()));
+    }
+
     /** What a reading of all its data finds. */
     String scrub() throws InterruptedException {
         return new Scrubber(data, machine, new ScrubConfig(0, 0), corruption -> {}).round(bytes -> {});
@@ -374,6 +391,11 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
     }
 
     // What the machine says
+
+    @Override
+    public synchronized void beforeWrite() {
+        appliedBeforeWrite = machine.appliedIndex();
+    }
 
     @Override
     public void onLeaderReady(long term) {
