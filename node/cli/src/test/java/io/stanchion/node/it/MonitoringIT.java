@@ -30,9 +30,9 @@ class MonitoringIT extends ClusterTestBase {
     }
 
     private void assertTheSameOnAllNodes(String path) {
-        JsonNode expected = truth(cluster().awaitLeader(), path);
+        TestNode leader = cluster().awaitLeader();
         for (TestNode node : cluster().nodes()) {
-            await().untilAsserted(() -> assertThat(truth(node, path)).isEqualTo(expected));
+            await().untilAsserted(() -> assertThat(truth(node, path)).isEqualTo(truth(leader, path)));
         }
     }
 
@@ -130,10 +130,12 @@ class MonitoringIT extends ClusterTestBase {
                         "stanchion_metrics_left_out{of=\"consumers\"} 0.0")
                 .anyMatch(line ->
                         line.startsWith("stanchion_consumer_lag_seconds" + consumer) && !line.endsWith(" 0.0")));
-        assertThat(cluster().awaitFollower().metrics())
+        TestNode follower = cluster().awaitFollower();
+        await().untilAsserted(() -> assertThat(follower.metrics())
+                .anyMatch(line -> line.startsWith("nss_chan_last_seq{" + channel) && line.endsWith("} 3.0")));
+        assertThat(follower.metrics())
                 .as("a sum over all nodes must not count anything twice")
-                .noneMatch(line -> line.startsWith("stanchion_consumer_") || line.startsWith("stanchion_channel_"))
-                .anyMatch(line -> line.startsWith("nss_chan_last_seq{" + channel) && line.endsWith("} 3.0"));
+                .noneMatch(line -> line.startsWith("stanchion_consumer_") || line.startsWith("stanchion_channel_"));
     }
 
     @Test
