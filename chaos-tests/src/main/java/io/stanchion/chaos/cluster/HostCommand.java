@@ -1,11 +1,11 @@
 package io.stanchion.chaos.cluster;
 
+import io.stanchion.testkit.Signals;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Runs Linux administration tools such as {@code ip}, {@code mount} and {@code perl}. */
 public final class HostCommand {
@@ -41,12 +41,9 @@ public final class HostCommand {
         }
     }
 
-    /** Sends a signal such as {@code STOP} with the builtin of the shell, because a minimal system has no program {@code kill}. */
+    /** Sends a signal such as {@code STOP}. */
     public static void signal(String name, List<Long> pids) {
-        run(
-                "sh",
-                "-c",
-                "kill -" + name + " " + pids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+        run(Signals.command(name, pids));
     }
 
     private static Result answerOf(String... command) {

@@ -153,16 +153,24 @@ public final class ReferenceServer implements AutoCloseable {
 
     /** Sends SIGHUP. The server reloads in the background. */
     public void reload() throws IOException, InterruptedException {
-        Signals.send("HUP", pid());
+        signal("HUP");
     }
 
     /** Sends SIGSTOP. The sockets stay open. */
     public void freeze() throws IOException, InterruptedException {
-        Signals.send("STOP", pid());
+        signal("STOP");
     }
 
     public void resume() throws IOException, InterruptedException {
-        Signals.send("CONT", pid());
+        signal("CONT");
+    }
+
+    private void signal(String signal) throws IOException, InterruptedException {
+        try {
+            Signals.send(signal, pid());
+        } catch (IOException e) {
+            throw new IOException("cannot send SIG" + signal + " to NATS server " + name + ":\n" + log(), e);
+        }
     }
 
     @Override
