@@ -81,7 +81,7 @@ public record ClusterPlan(
     }
 
     /** With mutual TLS between the nodes, derived from a shared secret. */
-    ClusterPlan withTls() {
+    public ClusterPlan withTls() {
         List<String> secured = new ArrayList<>(clusterSettings);
         secured.add(SECRET);
         return new ClusterPlan(clusterId, directory, nodes, streamingSettings, secured, environment);

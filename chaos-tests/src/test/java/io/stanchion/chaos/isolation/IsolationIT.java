@@ -1,0 +1,96 @@
+package io.stanchion.chaos.isolation;
+
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.stanchion.chaos.cluster.ClusterPlan;
+import io.stanchion.chaos.cluster.NodeProcess;
+import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Suite;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** No input of one account may delay another account by more than a second. Three packaged nodes with the default heap. */
+@InSuite(Suite.RESOURCES)
+class IsolationIT {
+    private static final long WAIT_MILLIS_MAX = 1000;
+    private static final int SEARCH_STEPS = Integer.getInteger("attack.steps", 8);
+
+    private static ProcessCluster cluster;
+    private static Probes probes;
+    private static int attacks;
+
+    private record Outcome(Attack attack, Probes.Wait longest) {}
+
+    @BeforeAll
+    static void startCluster() throws Exception {
+        cluster = new ProcessCluster(ClusterPlan.ofSize(ProcessCluster.newDirectory("stanchion-test-"), 3)
+                .withTls()
+                .withStreamingSettings("account: " + Accounts.BYSTANDER));
+        cluster.nodes().forEach(node -> node.changeConfiguration(text -> text + Accounts.configuration()));
+        cluster.startAll();
+        cluster.awaitReady(TIMEOUT);
+        probes = new Probes(cluster);
+        await().until(probes::isWarm);
+        System.out.println("cold, without an attack: " + probes.takeLongest());
+    }
+
+    @AfterAll
+    static void stopCluster() throws InterruptedException {
+        cluster.close();
+        probes.stop();
+    }
+
+    /** Attacks that have stalled the bystander before, or those in {@code -Dattack}, separated by commas. */
+    static Stream<Attack> regressions() {
+        String known = """
+                LIMITS/PURGED_SUBJECTS/NONE/WILDCARD/EXPECTED_SEQUENCE/ONE_AT_LEADER
+                """;
+        return System.getProperty("attack", known).replace(',', '\n').lines().map(Attack::parse);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("regressions")
+    void shouldServeTheBystanderDuringAKnownAttack(Attack attack) throws Exception {
+        assertHarmless(measure(attack));
+    }
+
+    /** Hill climbing: the first half of the steps tries random attacks, and the second half changes one part of the worst attack so far. */
+    @SeededTest
+    void shouldServeTheBystanderDuringTheWorstAttackThatASearchFinds(long seed) throws Exception {
+        Random random = new Random(seed);
+        Outcome worst = measure(Attack.random(random));
+        for (int step = 1; step < SEARCH_STEPS; step++) {
+            Outcome next = measure(step < SEARCH_STEPS / 2 ? Attack.random(random) : worst.attack.mutate(random));
+            if (next.longest.millis() > worst.longest.millis()) {
+                worst = next;
+            }
+        }
+        assertHarmless(worst);
+    }
+
+    private static Outcome measure(Attack attack) throws Exception {
+        new Attacker(attack, cluster, Accounts.attacker(attacks++)).run();
+        Outcome outcome = new Outcome(attack, probes.takeLongest());
+        System.out.println(outcome);
+        for (NodeProcess node : cluster.nodes()) {
+            assertThat(node.isAlive())
+                    .as(() -> attack + " has stopped a node:\n" + node.logTail())
+                    .isTrue();
+        }
+        return outcome;
+    }
+
+    private static void assertHarmless(Outcome outcome) {
+        assertThat(outcome.longest.millis())
+                .as("%s; repeat with -Dattack=%s", outcome.longest, outcome.attack)
+                .isLessThanOrEqualTo(WAIT_MILLIS_MAX);
+    }
+}
