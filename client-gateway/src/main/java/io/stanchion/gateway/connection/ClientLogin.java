@@ -188,7 +188,7 @@ final class ClientLogin {
         // The last correct password is accepted without queueing. So a client learns that its guess was wrong without
         // waiting for the
         // reply.
-        if (passwordCheck != null && gateway.authExecutor().remove(name.ip(), passwordCheck.task())) {
+        if (passwordCheck != null && gateway.authExecutor().cancel(passwordCheck.task())) {
             logRefusal(passwordCheck.credentials(), " - the connection ended before the credentials were checked");
         }
         passwordCheck = null;
@@ -265,7 +265,7 @@ final class ClientLogin {
     private void compareLater(Credentials shown, Runnable slow) {
         connection.pause();
         passwordCheck = new PasswordCheck(shown, slow);
-        gateway.authExecutor().add(name.ip(), slow);
+        gateway.authExecutor().execute(name.ip(), slow);
     }
 
     /** A repeated CONNECT without a JWT changes only options. */

@@ -1,6 +1,9 @@
 package io.stanchion.gateway.connection;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.fair.FairExecutor;
+import io.stanchion.fair.Slots;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.order.DrainingPublishers;
 import io.stanchion.gateway.connection.order.ReconnectCoordinator;
@@ -13,7 +16,6 @@ import io.stanchion.gateway.core.account.AccountRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.gateway.security.AuthExecutor;
 import io.stanchion.gateway.security.ClientErrorLog;
 import io.stanchion.gateway.security.FailedLoginLog;
 import io.stanchion.gateway.security.User.ConnectionType;
@@ -32,6 +34,9 @@ import org.slf4j.LoggerFactory;
 
 /** The state that all connections of one gateway share: limits and the list of connections. Thread-safe. */
 public final class GatewayState {
+    /** A bcrypt comparison takes about 100 ms, and a burst of logins must leave CPUs for other work. */
+    private static final int LOGIN_THREADS = 2;
+
     private static final Logger log = LoggerFactory.getLogger(GatewayState.class);
 
     private final Accounts accounts;
@@ -48,7 +53,8 @@ public final class GatewayState {
     private final LargeMessageMemory largeMessages = new LargeMessageMemory();
     private final ClientErrorLog clientErrors = new ClientErrorLog(log::error);
     private final FailedLoginLog failedLogins = new FailedLoginLog(log::error);
-    private final AuthExecutor authExecutor = AuthExecutor.start("nats-login");
+    private final FairExecutor authExecutor =
+            new FairExecutor(new DefaultThreadFactory("nats-login", true), Slots.of(LOGIN_THREADS));
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
 
@@ -180,7 +186,7 @@ public final class GatewayState {
         return failedLogins;
     }
 
-    public AuthExecutor authExecutor() {
+    public FairExecutor authExecutor() {
         return authExecutor;
     }
 

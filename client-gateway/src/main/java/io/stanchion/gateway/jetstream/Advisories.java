@@ -78,7 +78,7 @@ final class Advisories {
                 Subject.of(format.subjectPrefix + advisory.getStream() + (consumer.isEmpty() ? "" : "." + consumer));
         Charge charge = context.newCharge(SERVER);
         if (context.router().hasInterest(subject) && charge.tryResize(OVERHEAD_BYTES + advisory.getSerializedSize())) {
-            context.resources().execute(() -> {
+            context.resources().execute(context.account(), this, () -> {
                 charge.release();
                 context.router()
                         .publish(new Message(

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One request of the JSON API, from its arrival to its response. It is charged to its user all that time. The thread that brings the request
- * starts the call; all further steps run on the thread {@code jetstream-api}, one after the other.
+ * starts the call; all further steps run on the threads {@code jetstream-api}, one after the other.
  */
 final class ApiCall {
     private static final Logger log = LoggerFactory.getLogger(ApiCall.class);
@@ -108,7 +108,7 @@ final class ApiCall {
     }
 
     private <T> void execute(Step<T> step, T input) {
-        service.resources().execute(() -> {
+        service.resources().execute(service.account(), user(), () -> {
             try {
                 step.run(input);
             } catch (ApiException e) {
@@ -118,6 +118,10 @@ final class ApiCall {
                 fail(JetStreamError.UNAVAILABLE.toProto());
             }
         });
+    }
+
+    private Owner user() {
+        return Owner.of(service.account(), login.user(), source);
     }
 
     ApiContext context() {
@@ -217,12 +221,14 @@ final class ApiCall {
 
     /** The next step runs only if the log has not refused the command. */
     void append(CommandProto.Builder command, Step<ReplyProto> next) {
-        Owner user = Owner.of(service.account(), login.user(), source);
+
         CommandQueue commands = service.resources().commands();
-        Runnable onEnded = () -> service.resources().execute(() -> commands.onEnded(user));
+
         CommandProto built = command.setLinkEpoch(linkEpoch).build();
         long queuedNanos = System.nanoTime();
-        commands.add(user, () -> {
+        commands.add(user(), release -> {
+            // Not behind the requests of the user, which may be many.
+            Runnable onEnded = () -> service.resources().execute(service.account(), commands, release);
             if (System.nanoTime() - queuedNanos > QUEUED_NANOS_MAX) {
                 onEnded.run();
                 fail(JetStreamError.UNAVAILABLE.toProto());

@@ -1,25 +1,22 @@
 package io.stanchion.gateway.jetstream;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.fair.FairExecutor;
+import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.jetstream.publish.Publishers;
 import io.stanchion.gateway.service.MessageCounters;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** What the JetStream services of all accounts on a node share: a thread for JSON, memory for open requests, and slots in the log. Thread-safe. */
+/** What the JetStream services of all accounts on a node share: threads for JSON, memory for open requests, and slots in the log. Thread-safe. */
 public final class JetStreamResources implements AutoCloseable {
     /** The divisor of the heap size. */
     public static final int HEAP_PART = 32;
 
-    private static final Logger log = LoggerFactory.getLogger(JetStreamResources.class);
+    /** An account has one thread at a time. So its tasks need no locks, and a long one leaves the other thread to the other accounts. */
+    static final Slots THREADS = new Slots(2, 1, 1);
 
-    private final Executor worker;
+    private final FairExecutor worker;
     private final ClientMemory memory;
     private final CommandQueue commands = new CommandQueue();
     private final Publishers publishers = new Publishers();
@@ -27,23 +24,18 @@ public final class JetStreamResources implements AutoCloseable {
 
     public JetStreamResources() {
         this(
-                Executors.newSingleThreadExecutor(new DefaultThreadFactory("jetstream-api", true)),
+                new FairExecutor(new DefaultThreadFactory("jetstream-api", true), THREADS),
                 Runtime.getRuntime().maxMemory() / HEAP_PART);
     }
 
-    /** @param worker runs one task at a time, in order */
-    JetStreamResources(Executor worker, long memoryBytes) {
+    JetStreamResources(FairExecutor worker, long memoryBytes) {
         this.worker = worker;
         this.memory = new ClientMemory(memoryBytes, () -> 0);
     }
 
-    /** The queue has no limit of its own, because each task holds a {@link #newCharge charge}. */
-    void execute(Runnable task) {
-        try {
-            worker.execute(task);
-        } catch (RejectedExecutionException e) {
-            log.debug("a JetStream request is dropped, because the node is stopping");
-        }
+    /** The tasks of a user run in order. The queue has no limit of its own, because each task holds a {@link #newCharge charge}. */
+    void execute(String account, Object user, Runnable task) {
+        worker.execute(account, user, task);
     }
 
     Charge newCharge(ClientMemory.Owner owner) {
@@ -70,8 +62,6 @@ public final class JetStreamResources implements AutoCloseable {
 
     @Override
     public void close() {
-        if (worker instanceof ExecutorService service) {
-            service.shutdown();
-        }
+        worker.close();
     }
 }

@@ -158,7 +158,7 @@ public final class Dialler implements AutoCloseable {
             onFailed("no URL is known");
             return;
         }
-        context.lookups().add(url.host(), () -> {
+        context.lookups().execute(url.host(), () -> {
             List<InetAddress> addresses = lookUp(url.host());
             onControl(() -> connect(url, addresses.iterator(), "unknown host"));
         });

@@ -1,6 +1,9 @@
 package io.stanchion.gateway.link;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.fair.FairExecutor;
+import io.stanchion.fair.Slots;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
@@ -13,7 +16,6 @@ import io.stanchion.gateway.link.serving.LinkServing;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.NatsServer;
-import io.stanchion.gateway.security.AuthExecutor;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;
@@ -41,7 +43,8 @@ public final class LinkContext {
     private final LinkDirectory links = new LinkDirectory();
     private final ConnectionSlots loginSlots =
             new ConnectionSlots(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / LOGIN_PART);
-    private final AuthExecutor lookups = AuthExecutor.start("link-dns", LOOKUP_THREADS_MAX);
+    private final FairExecutor lookups =
+            new FairExecutor(new DefaultThreadFactory("link-dns", true), Slots.of(LOOKUP_THREADS_MAX));
 
     /** The two names may come from the replicated log, so nobody asks for them before {@link LinkService#open}. */
     public LinkContext(
@@ -174,7 +177,7 @@ public final class LinkContext {
     }
 
     /** For DNS lookups, which block. Hosts are served round-robin. */
-    AuthExecutor lookups() {
+    FairExecutor lookups() {
         return lookups;
     }
 }

@@ -98,7 +98,7 @@ final class LinkLogin {
                 conclude(shown, found, onAccepted);
             });
         };
-        gateway.authExecutor().add(link.ip(), passwordCheck);
+        gateway.authExecutor().execute(link.ip(), passwordCheck);
     }
 
     /** Never throws, because the link waits for the result. Credentials that cannot be compared count as wrong. */
@@ -151,7 +151,7 @@ final class LinkLogin {
         deadlines.forEach(deadline -> deadline.cancel(false));
         deadlines.clear();
         if (passwordCheck != null) {
-            gateway.authExecutor().remove(link.ip(), passwordCheck);
+            gateway.authExecutor().cancel(passwordCheck);
             passwordCheck = null;
         }
     }

@@ -3,8 +3,8 @@ package io.stanchion.gateway.connection;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.security.AuthExecutor;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
@@ -64,8 +64,8 @@ class ClientLoginTest {
     void shouldLogAClientThatLeavesBeforeItsPasswordIsChecked() {
         CompletableFuture<Void> left = new CompletableFuture<>();
         String lines = logged(authenticator(bob), client -> {
-            client.gateway().authExecutor().add("first", left::join);
-            client.gateway().authExecutor().add("second", left::join);
+            client.gateway().authExecutor().execute("first", left::join);
+            client.gateway().authExecutor().execute("second", left::join);
             client.write("CONNECT {\"user\":\"bob\",\"pass\":\"guess\"}\r\n");
         });
         left.complete(null);
@@ -94,13 +94,13 @@ class ClientLoginTest {
         CompletableFuture<Void> reloaded = new CompletableFuture<>();
         CompletableFuture<Void> compared = new CompletableFuture<>();
         try (EmbeddedClient client = new EmbeddedClient(new Accounts(), authenticator(bob))) {
-            AuthExecutor queue = client.gateway().authExecutor();
-            queue.add("first", reloaded::join);
-            queue.add("second", compared::join);
+            FairExecutor queue = client.gateway().authExecutor();
+            queue.execute("first", reloaded::join);
+            queue.execute("second", compared::join);
 
             client.write("CONNECT {\"verbose\":false,\"user\":\"bob\",\"pass\":\"foo\"}\r\nPING\r\n");
             client.port().setAuthenticator(authenticator(users));
-            queue.add("marker", () -> compared.complete(null));
+            queue.execute("marker", () -> compared.complete(null));
             reloaded.complete(null);
             compared.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 

@@ -10,19 +10,23 @@ import org.junit.jupiter.api.Test;
 class CommandQueueTest {
     private final CommandQueue queue = new CommandQueue();
     private final List<Owner> started = new ArrayList<>();
+    private final List<Runnable> releases = new ArrayList<>();
     private int ended;
 
     private Owner add(String account, long network, int commands) {
         Owner user = Owner.of(account, "", network);
         for (int i = 0; i < commands; i++) {
-            queue.add(user, () -> started.add(user));
+            queue.add(user, release -> {
+                started.add(user);
+                releases.add(release);
+            });
         }
         return user;
     }
 
     private void end(int commands) {
         for (int i = 0; i < commands; i++) {
-            queue.onEnded(started.get(ended++));
+            releases.get(ended++).run();
         }
     }
 

@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Scope;
@@ -42,7 +43,8 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
     static final Sender ROOT = new StubSender("", Permissions.ALL, 1);
 
     final Router router = new Router();
-    final JetStreamResources resources = new JetStreamResources(Runnable::run, MEMORY_BYTES);
+    final JetStreamResources resources =
+            new JetStreamResources(new FairExecutor(Runnable::run, JetStreamResources.THREADS, () -> 0), MEMORY_BYTES);
     final JetStreamService service;
     final List<CommandProto> commands = new ArrayList<>();
     final List<StreamPublication> publications = new ArrayList<>();

@@ -104,7 +104,7 @@ final class DialledLeaf implements Dialect {
 
     /** The credentials file is read at each attempt, because a JWT expires. */
     private void logIn(String nonce) {
-        context.gateway().authExecutor().add("", () -> {
+        context.gateway().authExecutor().execute("", () -> {
             try {
                 Credentials signed = RemoteCredentials.read(remote).sign(nonce);
                 link.execute(() -> sendConnect(signed));

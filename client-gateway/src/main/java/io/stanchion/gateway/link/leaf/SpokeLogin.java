@@ -104,7 +104,7 @@ final class SpokeLogin {
             }
         };
         queuedCheck = check;
-        context.gateway().authExecutor().add(link.ip(), check);
+        context.gateway().authExecutor().execute(link.ip(), check);
     }
 
     /** The JWT of an unknown account is fetched once. */
@@ -206,7 +206,7 @@ final class SpokeLogin {
     void onClosed() {
         cancelRenewal();
         if (queuedCheck != null) {
-            context.gateway().authExecutor().remove(link.ip(), queuedCheck);
+            context.gateway().authExecutor().cancel(queuedCheck);
         }
         if (accountFetch != null) {
             accountFetch.cancel(false);

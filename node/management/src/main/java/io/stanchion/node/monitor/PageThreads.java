@@ -1,7 +1,8 @@
 package io.stanchion.node.monitor;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.stanchion.gateway.security.AuthExecutor;
+import io.stanchion.fair.FairExecutor;
+import io.stanchion.fair.Slots;
 import io.stanchion.node.monitor.page.RequestTarget;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -13,6 +14,9 @@ import java.util.concurrent.TimeUnit;
  * The threads that build pages. Each kind of page has its own threads, so that slow pages do not delay the answers to probes and operators.
  */
 final class PageThreads implements AutoCloseable {
+    /** A bcrypt comparison takes about 100 ms, and a burst of logins must leave CPUs for other work. */
+    private static final int LOGIN_THREADS = 2;
+
     /** There is no login to cancel. */
     static final Runnable NOTHING = () -> {};
 
@@ -36,7 +40,8 @@ final class PageThreads implements AutoCloseable {
     /** Operations that need an admin login, which can take half a minute. */
     private final ThreadPoolExecutor operations;
 
-    private final AuthExecutor logins = AuthExecutor.start("monitor-login");
+    private final FairExecutor logins =
+            new FairExecutor(new DefaultThreadFactory("monitor-login", true), Slots.of(LOGIN_THREADS));
 
     /** @param connectionsMax each connection has at most one request in a queue */
     PageThreads(int connectionsMax) {
@@ -86,9 +91,9 @@ final class PageThreads implements AutoCloseable {
                     answer.run();
                 }
             };
-            logins.add(address, comparison);
+            logins.execute(address, comparison);
             return () -> {
-                if (logins.remove(address, comparison)) {
+                if (logins.cancel(comparison)) {
                     api.onLoginAbandoned(request);
                 }
             };

@@ -1,6 +1,8 @@
 package io.stanchion.node.resolver;
 
-import io.stanchion.gateway.security.AuthExecutor;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.fair.FairExecutor;
+import io.stanchion.fair.Slots;
 import io.stanchion.gateway.security.jwt.AccountSource;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -25,7 +27,8 @@ final class FetchQueue implements AccountSource {
     private static final Logger log = LoggerFactory.getLogger(FetchQueue.class);
     private static final int RESULTS_MAX = 1_024;
 
-    private final AuthExecutor threads = AuthExecutor.start("account-fetch", FETCHES_MAX);
+    private final FairExecutor threads =
+            new FairExecutor(new DefaultThreadFactory("account-fetch", true), Slots.of(FETCHES_MAX));
     private final UnaryOperator<String> fetch;
     private final Duration waitMax;
     private final LongSupplier nanoTime;
@@ -49,8 +52,8 @@ final class FetchQueue implements AccountSource {
     public CompletableFuture<String> tryFetch(String key, String ip) {
         CompletableFuture<String> failure = new CompletableFuture<>();
         Runnable task = () -> failure.complete(shareOrFetch(key).failure());
-        threads.add(ip, task);
-        failure.whenComplete((text, cancellation) -> threads.remove(ip, task));
+        threads.execute(ip, task);
+        failure.whenComplete((text, cancellation) -> threads.cancel(task));
         return failure.completeOnTimeout(
                 "the account server has not answered in time", waitMax.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -2,20 +2,19 @@ package io.stanchion.node.system;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.fair.FairExecutor;
+import io.stanchion.fair.Slots;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.RateLimitedLog;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,44 +28,37 @@ final class RequestDispatcher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
     private static final RateLimitedLog ERRORS = new RateLimitedLog(log::error);
 
-    /** Further requests get no answer, so that a client can't fill the memory with them. */
+    /** Further requests of an account get no answer, so that a client can't fill the memory with them. */
     private static final int WAITING_MAX = 256;
 
     private static final int BODY_BYTES_MAX = 64 << 10;
 
     private final Envelope envelope;
-    private final ThreadPoolExecutor threads;
+    private final FairExecutor threads;
     private final BooleanSupplier open;
     private final Queue<Interest> interests = new ConcurrentLinkedQueue<>();
 
     /**
-     * @param threads two or more, if a slow answer must not delay the others
+     * @param slots two or more, if a slow answer must not delay the others
      * @param open whether requests are accepted at present
      */
-    RequestDispatcher(Envelope envelope, String name, int threads, BooleanSupplier open) {
+    RequestDispatcher(Envelope envelope, String name, Slots slots, BooleanSupplier open) {
         this.envelope = envelope;
         this.open = open;
-        this.threads = new ThreadPoolExecutor(
-                threads,
-                threads,
-                1,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(WAITING_MAX),
-                new DefaultThreadFactory(name, true));
-        this.threads.allowCoreThreadTimeOut(true);
+        this.threads = new FairExecutor(new DefaultThreadFactory(name, true), slots);
     }
 
     /** Serves the clients of an account, whichever node they are connected to. */
-    void serve(Router account, String pattern, SystemService service) {
-        interests.add(account.subscribe(
-                Subject.of(pattern), null, Scope.CLUSTER, message -> accept(account, service, message)));
+    void serve(Account account, String pattern, SystemService service) {
+        interests.add(account.router()
+                .subscribe(Subject.of(pattern), null, Scope.CLUSTER, message -> accept(account, service, message)));
     }
 
     /**
      * A request names an inbox for the answer, and has a sender. Messages without a sender are from a node. Without this check, a client could
      * name the subject of a second request as its inbox, and the answer to the first one would do what the client itself may not.
      */
-    private boolean accept(Router account, SystemService service, Message message) {
+    private boolean accept(Account account, SystemService service, Message message) {
         Subject inbox = message.reply();
         Sender sender = message.sender();
         if (inbox == null || sender == null || !open.getAsBoolean()) {
@@ -75,10 +67,11 @@ final class RequestDispatcher implements AutoCloseable {
         byte[] body = body(message);
         String subject = message.subject().toString();
         String user = sender.user();
-        try {
-            threads.execute(() -> reply(account, inbox, answer(service, subject, user, body)));
-        } catch (RejectedExecutionException e) {
-            log.debug("no answer to {}: too many requests wait, or this node is stopping", subject);
+        if (threads.waiting(account.name()) < WAITING_MAX) {
+            threads.execute(
+                    account.name(), user, () -> reply(account.router(), inbox, answer(service, subject, user, body)));
+        } else {
+            log.debug("no answer to {}: too many requests of account {} wait", subject, account.name());
         }
         return true;
     }
@@ -115,6 +108,6 @@ final class RequestDispatcher implements AutoCloseable {
     @Override
     public void close() {
         interests.forEach(Interest::close);
-        threads.shutdownNow();
+        threads.close();
     }
 }

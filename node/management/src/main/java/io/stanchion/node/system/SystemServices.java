@@ -1,9 +1,9 @@
 package io.stanchion.node.system;
 
+import io.stanchion.fair.Slots;
 import io.stanchion.gateway.connection.ConnectionDirectory;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.router.Router;
 import io.stanchion.node.monitor.Pages;
 import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.node.monitor.page.NodeView;
@@ -44,7 +44,7 @@ public final class SystemServices implements AutoCloseable {
     /** Two threads, because an answer may have to wait a second for the event loops of the clients. */
     private final RequestDispatcher operators;
 
-    /** Clients of other accounts can't keep operators waiting, because their requests have a thread of their own. */
+    /** Clients of other accounts can't keep operators waiting, because their requests have threads of their own, one for an account at a time. */
     private final RequestDispatcher others;
 
     private @Nullable AutoCloseable newAccounts;
@@ -61,9 +61,12 @@ public final class SystemServices implements AutoCloseable {
         this.accountEvents = new AccountEvents(envelope, events, node);
         this.accountRequests = new AccountRequests(this.pages, accountEvents, connections);
         this.userInfoService = new UserInfoService(envelope);
-        this.operators = new RequestDispatcher(envelope, "system-request", 2, () -> true);
+        this.operators = new RequestDispatcher(envelope, "system-request", Slots.of(2), () -> true);
         this.others = new RequestDispatcher(
-                envelope, "account-request", 1, () -> node.authenticator().hasUsersOf(system.name()));
+                envelope,
+                "account-request",
+                new Slots(2, 1, 1),
+                () -> node.authenticator().hasUsersOf(system.name()));
     }
 
     /** @param reload reads the configuration again; returns why nothing has changed, or an empty text */
@@ -81,11 +84,11 @@ public final class SystemServices implements AutoCloseable {
         forOne.put("KICK", new KickService(envelope, node));
         forOne.put("LDM", new LameDuckService(envelope, node.connections()));
         forOne.put("RELOAD", new ReloadService(envelope, reload));
-        Router router = system.router();
-        operators.serve(router, ALL_SERVERS, statistics);
-        operators.serve(router, ALL_SERVERS + ".*", new ServerRequests(forAll));
-        operators.serve(router, SERVERS + nodeInfo.names().serverId() + ".*", new ServerRequests(forOne));
-        operators.serve(router, "$SYS.REQ.ACCOUNT.*.*", accountRequests);
+
+        operators.serve(system, ALL_SERVERS, statistics);
+        operators.serve(system, ALL_SERVERS + ".*", new ServerRequests(forAll));
+        operators.serve(system, SERVERS + nodeInfo.names().serverId() + ".*", new ServerRequests(forOne));
+        operators.serve(system, "$SYS.REQ.ACCOUNT.*.*", accountRequests);
         newAccounts = node.accounts().listen(this::serve);
         repeat(timers, "account events", accountEvents::report, AccountEvents.PERIOD_SECONDS);
         repeat(timers, "statistics for operators", this::reportStatistics, STATISTICS_SECONDS);
@@ -105,10 +108,10 @@ public final class SystemServices implements AutoCloseable {
         if (!account.equals(system)) {
             String name = account.name();
             SystemService connections = request -> pages.answer(request, name);
-            others.serve(account.router(), ALL_SERVERS + ".CONNZ", connections);
-            others.serve(account.router(), "$SYS.REQ.ACCOUNT.PING.CONNZ", connections);
+            others.serve(account, ALL_SERVERS + ".CONNZ", connections);
+            others.serve(account, "$SYS.REQ.ACCOUNT.PING.CONNZ", connections);
             others.serve(
-                    account.router(),
+                    account,
                     "$SYS.REQ.ACCOUNT.PING.STATZ",
                     request -> accountRequests.statistics(name, request.options()));
         }

@@ -65,7 +65,7 @@ class FetchQueueTest {
         await().until(() -> fetched.size() == 1);
         answers.release();
 
-        await().untilAsserted(() -> assertThat(fetched).containsExactly("guess0", "A"));
+        await().untilAsserted(() -> assertThat(fetched).containsExactly("A", "guess0"));
     }
 
     @Test
