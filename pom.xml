@@ -17,7 +17,6 @@
     <module>raft-sm</module>
     <module>client-gateway</module>
     <module>node</module>
-    <module>deploy/ratis-patch</module>
     <module>deploy</module>
     <module>chaos-tests</module>
   </modules>
@@ -59,6 +58,7 @@
     <!-- Which release archives are packed: "none", "host" or "all". -->
     <archives>host</archives>
 
+    <!-- raft-sm/RATIS.md has the checklist for an upgrade. -->
     <ratis.version>3.3.0</ratis.version>
     <grpc.version>1.86.0</grpc.version>
     <!-- The version that grpc-protobuf asks for; generated code of the 3.9 streaming client still runs on it. -->

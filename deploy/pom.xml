@@ -17,11 +17,6 @@
   <dependencies>
     <dependency>
       <groupId>io.stanchion</groupId>
-      <artifactId>ratis-patch</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.stanchion</groupId>
       <artifactId>node-cli</artifactId>
     </dependency>
   </dependencies>

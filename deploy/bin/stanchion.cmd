@@ -12,10 +12,9 @@ set "MAIN_JAR="
 if not exist "%STANCHION_HOME%\lib" goto no_jars
 pushd "%STANCHION_HOME%\lib"
 for %%j in (node-cli-*.jar) do set "MAIN_JAR=%STANCHION_HOME%\lib\%%j"
-for %%j in (ratis-patch-*.jar) do set "PATCH_JAR=%STANCHION_HOME%\lib\%%j"
 popd
 if not defined MAIN_JAR goto no_jars
-set "CLASSPATH=%PATCH_JAR%;%MAIN_JAR%"
+set "CLASSPATH=%MAIN_JAR%"
 
 rem "call" keeps cmd from removing the outer quotes of the command.
 set "JVM_OPTIONS="

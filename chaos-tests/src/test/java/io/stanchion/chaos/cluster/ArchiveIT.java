@@ -69,7 +69,6 @@ class ArchiveIT {
 
         Path lib = unpack(platform).resolve("lib");
         List<String> needed = classPath(lib, "node-cli-");
-        needed.add(jar(lib, "ratis-patch-"));
         assertThat(names(lib, ".jar")).containsExactlyInAnyOrderElementsOf(needed);
         assertThat(names(lib.resolve("native"), "")).hasSize(2); // for two C libraries, or for two processors
     }
@@ -113,7 +112,7 @@ class ArchiveIT {
         Path classes = directory.resolve("classes." + node.pid());
         await().until(() -> Files.readString(classes).matches("(?s).*SegmentedRaftLogOutputStream source: [^\n]*\n.*"));
         assertThat(Files.readAllLines(classes))
-                .anyMatch(line -> line.matches(".*SegmentedRaftLogOutputStream source: .*/lib/ratis-patch-.*"))
+                .anyMatch(line -> line.matches(".*SegmentedRaftLogOutputStream source: .*/lib/raft-sm-.*"))
                 .noneMatch(line -> line.contains("picocli"));
 
         assertThat(start(launcher, "demo", "--help").waitFor()).isEqualTo(1);

@@ -1,6 +1,8 @@
 package io.stanchion.raftsm.transport;
 
 import io.netty.util.concurrent.ScheduledFuture;
+import io.stanchion.raftsm.correction.CorrectedLogAppender;
+import io.stanchion.raftsm.correction.LogReader;
 import io.stanchion.raftsm.transport.RaftConnection.Listener;
 import java.io.IOException;
 import java.util.Comparator;
@@ -17,7 +19,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.Timestamp;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Fields without a comment are owned by that event loop.
  */
-final class NettyLogAppender extends LogAppenderBase {
+final class NettyLogAppender extends CorrectedLogAppender {
     private static final Logger log = LoggerFactory.getLogger(NettyLogAppender.class);
 
     /** Requests with entries that are in flight at the same time. */
@@ -418,24 +419,6 @@ final class NettyLogAppender extends LogAppenderBase {
                 .getStateMachine()
                 .event()
                 .notifySnapshotInstalled(result, index, getFollower().getPeer());
-    }
-
-    /**
-     * Ratis asks a follower to install a snapshot if the log no longer contains the entry before the one that the follower needs. A follower
-     * whose snapshot ends right before the log's first entry needs none and says so, but Ratis would ask again forever. A snapshot holds
-     * committed entries only, so there is nothing to compare: the entries after it can be sent without a previous one.
-     */
-    @Override
-    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
-        return super.shouldInstallSnapshot(hasSnapshot) && !hasAllBeforeTheLog();
-    }
-
-    private boolean hasAllBeforeTheLog() {
-        FollowerInfo follower = getFollower();
-        long next = follower.getNextIndex();
-        return follower.hasAttemptedToInstallSnapshot()
-                && next == follower.getSnapshotIndex() + 1
-                && next == getRaftLog().getStartIndex();
     }
 
     // Time

@@ -1,8 +1,8 @@
 package io.stanchion.raftsm.transport;
 
+import io.stanchion.raftsm.correction.CorrectedFollower;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -16,28 +16,18 @@ import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLog;
 
-/**
- * Passes the requests of all connections to the server.
- *
- * <p>It confirms entries only when they are on this node's disk. A leader that has lost a connection sends entries
- * again. If Ratis finds them in its log already, it answers at once, although the first write may still be in flight
- * to the disk. The leader would then count this node, and acknowledge messages that a power failure can lose. Therefore
- * appends are confirmed in the order in which they came, over all connections. Thread-safe.
- */
+/** Passes the requests of all connections to the server, and those of a leader through {@link CorrectedFollower}. Thread-safe. */
 final class RaftRequestHandler {
     private static final long UNAPPLIED_BYTES_MAX = 32 << 20;
 
     private final RaftServer server;
     private final ApplyBacklog backlog = new ApplyBacklog(UNAPPLIED_BYTES_MAX);
-    private final ReentrantLock order = new ReentrantLock();
-
-    /** Completes when all appends so far have ended, successfully or not. Guarded by {@link #order}. */
-    private CompletableFuture<Void> appended = CompletableFuture.completedFuture(null);
+    private final CorrectedFollower follower;
 
     RaftRequestHandler(RaftServer server) {
         this.server = server;
+        this.follower = new CorrectedFollower(server);
     }
 
     RaftServer server() {
@@ -69,56 +59,24 @@ final class RaftRequestHandler {
     }
 
     /** May block while the queue of the log is full. */
-    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto received) throws IOException {
-        AppendEntriesRequestProto request = withSafeCommitIndex(received);
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         RaftServer.Division division = divisionOf(request.getServerRequest());
-        if (request.getEntriesCount() == 0) {
-            return server.appendEntriesAsync(request).thenApply(reply -> {
-                updateBacklog(division);
-                return reply;
-            });
-        }
-        order.lock();
-        try {
-            CompletableFuture<AppendEntriesReplyProto> reply = OverlappingAppends.append(server, division, request);
-            appended = CompletableFuture.allOf(appended, reply).handle((done, failure) -> null);
-            return appended.thenCompose(done -> reply).thenCompose(ready -> confirm(division, request, ready));
-        } finally {
-            order.unlock();
-        }
+        return follower.append(division, request).thenCompose(reply -> {
+            updateBacklog(division);
+            if (request.getEntriesCount() == 0 || reply.getResult() != AppendResult.SUCCESS) {
+                return CompletableFuture.completedFuture(reply);
+            }
+            return backlog.add(request.getEntries(0).getIndex(), reply.getMatchIndex(), request.getSerializedSize())
+                    .thenApply(room -> reply);
+        });
     }
 
-    /** Ratis 3.3.0 adopts the configuration in the request even if it refuses the sender as a deposed leader. */
     InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-        boolean isDeposed = request.getLeaderTerm() < termOf(divisionOf(request.getServerRequest()));
-        return server.installSnapshot(
-                isDeposed
-                        ? request.toBuilder()
-                                .clearLastRaftConfigurationLogEntryProto()
-                                .build()
-                        : request);
+        return follower.installSnapshot(divisionOf(request.getServerRequest()), request);
     }
 
     private RaftServer.Division divisionOf(RaftRpcRequestProto request) throws IOException {
         return server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
-    }
-
-    /** Takes the lock of Ratis, under which a vote first reads the log and then changes the term. */
-    private static long termOf(RaftServer.Division division) {
-        synchronized (division) {
-            return division.getInfo().getCurrentTerm();
-        }
-    }
-
-    /**
-     * A follower may commit only entries that the request shows to match the leader's (Raft paper, figure 2). If a request has no previous
-     * entry, Ratis 3.3.0 commits one entry more. That entry may be from a deposed leader; the follower could then never replace it, and would
-     * accept no further entries. The next request brings the commit index.
-     */
-    private static AppendEntriesRequestProto withSafeCommitIndex(AppendEntriesRequestProto request) {
-        return request.hasPreviousLog()
-                ? request
-                : request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build();
     }
 
     /**
@@ -128,29 +86,5 @@ final class RaftRequestHandler {
     private void updateBacklog(RaftServer.Division division) {
         backlog.update(
                 division.getInfo().getLastAppliedIndex(), division.getRaftLog().getLastCommittedIndex());
-    }
-
-    private CompletableFuture<AppendEntriesReplyProto> confirm(
-            RaftServer.Division division, AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
-        updateBacklog(division);
-        if (reply.getResult() != AppendResult.SUCCESS) {
-            return CompletableFuture.completedFuture(reply);
-        }
-        // Ratis checks the term before it appends. A vote in between has not seen the entries, so they must not count.
-        long term = termOf(division);
-        if (term > request.getLeaderTerm()) {
-            return CompletableFuture.completedFuture(reply.toBuilder()
-                    .setResult(AppendResult.NOT_LEADER)
-                    .setTerm(term)
-                    .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
-                    .build());
-        }
-        long onDisk = division.getRaftLog().getFlushIndex();
-        if (onDisk < reply.getMatchIndex()) { // an earlier write of the same entries has failed
-            return CompletableFuture.failedFuture(new IOException(
-                    "entry " + reply.getMatchIndex() + " is not on disk, only those up to " + onDisk + " are"));
-        }
-        return backlog.add(request.getEntries(0).getIndex(), reply.getMatchIndex(), request.getSerializedSize())
-                .thenApply(room -> reply);
     }
 }

@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.stanchion.raftsm.correction.LogReader;
 import io.stanchion.raftsm.transport.TransportSettings.Security;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.transport;
 
+import io.stanchion.raftsm.correction.RatisRequirements;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.RaftConfigKeys;
@@ -27,8 +28,7 @@ public final class RaftTransport implements RpcType {
      */
     public static Parameters use(RaftProperties properties, TransportSettings settings) {
         RaftConfigKeys.Rpc.setType(properties, new RaftTransport());
-        // Otherwise a follower appends on another thread: half the throughput, and OverlappingAppends would not work.
-        properties.set("raft.server.log.append-entries.compose.enabled", "false");
+        RatisRequirements.configure(properties);
         Parameters parameters = new Parameters();
         parameters.put(SETTINGS, settings, TransportSettings.class);
         return parameters;

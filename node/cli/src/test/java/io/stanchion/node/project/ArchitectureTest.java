@@ -192,6 +192,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ratisIsConfined = onlyIn(
             "org.apache.ratis..",
+            "io.stanchion.raftsm.correction..",
             "io.stanchion.raftsm.ratis..",
             "io.stanchion.raftsm.transport..",
             "io.stanchion.node.raft..",

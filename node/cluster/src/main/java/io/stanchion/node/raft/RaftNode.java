@@ -9,6 +9,7 @@ import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.LogCheck;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.peer.Watermark;
+import io.stanchion.raftsm.correction.SnapshotRequests;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.RaftIds;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
@@ -379,24 +380,21 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     /** Makes Ratis take a snapshot and delete the log before it. Returns at once. */
     public void takeSnapshot() {
         try {
-            var unused = ask((running, origin) -> running.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                            origin.client(), origin.server(), origin.group(), origin.callId(), ADMIN_MILLIS, 1)))
+            var unused = ask((running, origin) -> SnapshotRequests.send(
+                            running,
+                            SnapshotManagementRequest.newCreate(
+                                    origin.client(), origin.server(), origin.group(), origin.callId(), ADMIN_MILLIS, 1),
+                            machine::isSnapshotDue))
                     .whenComplete(this::onSnapshotReply);
         } catch (IOException | RuntimeException e) {
             log.debug("no snapshot was taken", e);
         }
     }
 
-    /**
-     * When the time of a request is up, Ratis fails the request that is pending then, even if that is a later one. So after a timeout the
-     * snapshot may have been taken or not.
-     */
     private void onSnapshotReply(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
         Throwable problem = reply == null ? JavaUtils.unwrapCompletionException(failure) : reply.getException();
         if (problem instanceof TimeoutIOException) {
-            if (machine.isSnapshotDue()) {
-                takeSnapshot();
-            }
+            log.debug("a request for a snapshot has timed out, and none is due any more");
         } else if (problem instanceof ServerNotReadyException) {
             log.debug("no snapshot was taken: this node is catching up to join the group");
         } else if (problem != null) {

@@ -3,7 +3,19 @@ package io.stanchion.node.raft;
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.raftsm.ratis.LogBudget;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys.LeaderElection;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.server.RaftServerConfigKeys.Read;
+import org.apache.ratis.server.RaftServerConfigKeys.RetryCache;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
+import org.apache.ratis.server.RaftServerConfigKeys.Snapshot;
+import org.apache.ratis.server.RaftServerConfigKeys.Write;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
 
 /** The settings of Ratis, each with the reason why its default does not fit. */
 final class RatisProperties {
@@ -19,7 +31,7 @@ final class RatisProperties {
 
     static RaftProperties of(RaftSettings settings, LogBudget budget, Path storage) {
         RaftProperties properties = new RaftProperties();
-        properties.set("raft.server.storage.dir", storage.toString());
+        RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
         elections(properties, settings);
         log(properties, settings.isLasting());
         segments(properties, budget.segmentBytes());
@@ -30,30 +42,28 @@ final class RatisProperties {
 
     private static void elections(RaftProperties properties, RaftSettings settings) {
         ElectionTimeouts timeouts = settings.elections();
-        properties.set("raft.server.rpc.timeout.min", timeouts.minMillis() + "ms");
-        properties.set("raft.server.rpc.timeout.max", timeouts.maxMillis() + "ms");
+        Rpc.setTimeoutMin(properties, millis(timeouts.minMillis()));
+        Rpc.setTimeoutMax(properties, millis(timeouts.maxMillis()));
         // A group of one elects itself, so it need not wait.
         boolean standalone = settings.voters().size() == 1;
-        properties.set(
-                "raft.server.rpc.first-election.timeout.min", standalone ? "10ms" : timeouts.firstMinMillis() + "ms");
-        properties.set(
-                "raft.server.rpc.first-election.timeout.max", standalone ? "20ms" : timeouts.firstMaxMillis() + "ms");
+        Rpc.setFirstElectionTimeoutMin(properties, millis(standalone ? 10 : timeouts.firstMinMillis()));
+        Rpc.setFirstElectionTimeoutMax(properties, millis(standalone ? 20 : timeouts.firstMaxMillis()));
         // By default a leader that lost contact for a moment may not be a candidate again for ten seconds.
-        properties.set("raft.server.leaderelection.leader.step-down.wait-time", "3s");
-        properties.set("raft.server.read.option", "LINEARIZABLE");
-        properties.set("raft.server.read.leader.lease.enabled", "true");
+        LeaderElection.setLeaderStepDownWaitTime(properties, millis(3_000));
+        Read.setOption(properties, Read.Option.LINEARIZABLE);
+        Read.setLeaderLeaseEnabled(properties, true);
     }
 
     private static void log(RaftProperties properties, boolean isLasting) {
         // Writes an extra entry, with an fsync, for nearly every write. It only helps after the loss of a majority.
-        properties.set("raft.server.log.log-metadata.enabled", "false");
+        Log.setLogMetadataEnabled(properties, false);
         // Commit only what is on this node's own disk, so that the log survives a power failure.
-        properties.set("raft.server.log.unsafe-flush.enabled", Boolean.toString(!isLasting));
-        properties.set("raft.server.log.async-flush.enabled", "false");
+        Log.setUnsafeFlushEnabled(properties, !isLasting);
+        Log.setAsyncFlushEnabled(properties, false);
         // Never truncate entries that this node has acknowledged.
-        properties.set("raft.server.log.corruption.policy", "EXCEPTION");
-        properties.set("raft.server.log.write.buffer.size", "8MB");
-        properties.set("raft.server.log.appender.buffer.byte-limit", Integer.toString(ENTRY_BYTES_MAX));
+        Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
+        Log.setWriteBufferSize(properties, SizeInBytes.valueOf("8MB"));
+        Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
     }
 
     /**
@@ -61,31 +71,34 @@ final class RatisProperties {
      * that are applied and were sent to all followers. What a slow follower needs later is read from the disk again.
      */
     private static void segments(RaftProperties properties, long segmentBytes) {
-        properties.set("raft.server.log.segment.size.max", Long.toString(segmentBytes));
-        properties.set(
-                "raft.server.log.preallocated.size", Long.toString(Math.min(segmentBytes, PREALLOCATED_BYTES_MAX)));
+        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
+        Log.setPreallocatedSize(properties, SizeInBytes.valueOf(Math.min(segmentBytes, PREALLOCATED_BYTES_MAX)));
         long complete = Math.max(1, CACHED_BYTES / segmentBytes);
-        properties.set("raft.server.log.segment.cache.num.max", Long.toString(complete));
+        Log.setSegmentCacheNumMax(properties, Math.toIntExact(complete));
         // The open segment counts too, and one may be a little larger than planned.
-        properties.set("raft.server.log.segment.cache.size.max", Long.toString((complete + 2) * segmentBytes));
+        Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf((complete + 2) * segmentBytes));
     }
 
     private static void snapshots(RaftProperties properties) {
         // A follower that lags too far pulls a checkpoint; Ratis' own transfer blocks its heartbeats.
-        properties.set("raft.server.log.appender.install.snapshot.enabled", "false");
+        Log.Appender.setInstallSnapshotEnabled(properties, false);
         // Snapshots are triggered by bytes and time, see LogBudget; entries alone say little.
-        properties.set("raft.server.snapshot.auto.trigger.enabled", "false");
-        properties.set("raft.server.snapshot.creation.gap", "1");
+        Snapshot.setAutoTriggerEnabled(properties, false);
+        Snapshot.setCreationGap(properties, 1);
         // A dead member must not keep the log from being deleted forever.
-        properties.set("raft.server.log.purge.upto.snapshot.index", "true");
-        properties.set("raft.server.log.purge.gap", "1");
-        properties.set("raft.server.staging.catchup.gap", "1000");
-        properties.set("raft.server.staging.timeout", "60s");
+        Log.setPurgeUptoSnapshotIndex(properties, true);
+        Log.setPurgeGap(properties, 1);
+        RaftServerConfigKeys.setStagingCatchupGap(properties, 1000);
+        RaftServerConfigKeys.setStagingTimeout(properties, millis(60_000));
     }
 
     private static void limits(RaftProperties properties) {
-        properties.set("raft.server.write.element-limit", "4096");
-        properties.set("raft.server.write.byte-limit", "64MB");
-        properties.set("raft.server.retrycache.expirytime", "5s");
+        Write.setElementLimit(properties, 4096);
+        Write.setByteLimit(properties, SizeInBytes.valueOf("64MB"));
+        RetryCache.setExpiryTime(properties, millis(5_000));
+    }
+
+    private static TimeDuration millis(long millis) {
+        return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
     }
 }

@@ -10,6 +10,7 @@ import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import io.stanchion.node.storage.MemoryStore;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.correction.RatisRequirements;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor s
      */
     static NodeStorage open(NodeConfig config, NodeDatabase database, CloseStack closeStack)
             throws IOException, InterruptedException {
+        RatisRequirements.check(); // before any class of Ratis reads the log
         StreamingConfig streaming = config.streaming();
         if (!streaming.encryption().warning().isEmpty()) {
             log.warn("{}", streaming.encryption().warning());

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.stanchion.raftsm.correction.ReplacesRatisClass;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -16,8 +17,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
  * byte, whatever its configuration. Such preallocation makes a small fsync faster, because the size of the file does not change. For large
  * writes it only doubles the work. So this class preallocates only while syncs are small. The format of the file is the same.
  *
- * <p>Owned by the log worker of Ratis.
+ * <p>Derived from the class of Apache Ratis, see the file NOTICE. Owned by the log worker of Ratis.
  */
+@ReplacesRatisClass
 public class SegmentedRaftLogOutputStream implements Closeable {
     /** A sync of fewer bytes is small. */
     static final int SMALL_SYNC_BYTES = 16 << 10;

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm.transport;
+package io.stanchion.raftsm.correction;
 
 import java.io.IOException;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Keeps a follower's configuration equal to the last one in its log. Ratis 3.3.0 loses configurations when a request overlaps the log:
+ * Keeps a follower's configuration equal to the last one in its log. Ratis loses configurations when a request overlaps the log:
  *
  * <ul>
  *   <li>It adds the configurations of the request, then truncates conflicting entries, and with them removes what it has just added. So a
@@ -21,30 +21,14 @@ import org.apache.ratis.server.raftlog.RaftLog;
  *       already are not passed to Ratis.
  * </ul>
  *
- * <p>Only one thread at a time may append. Ratis must change its log before the call returns, see {@link RaftTransport#use}.
+ * <p>The caller holds the lock of Ratis, so that no election sees the configuration between two calls. Ratis must change its log before a call
+ * returns, see {@link RatisRequirements#configure}.
  */
 final class OverlappingAppends {
     private OverlappingAppends() {}
 
     /** Passes a request with entries to the server. */
     static CompletableFuture<AppendEntriesReplyProto> append(
-            RaftServer server, RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
-        if (!division.getInfo().isFollower()) {
-            // A leader's log may still grow. This heartbeat ends the role; Ratis waits for threads that need its lock.
-            var unused = server.appendEntriesAsync(
-                    withoutCommit(request).clearEntries().build());
-        } else if (request.getEntries(0).getIndex() >= division.getRaftLog().getNextIndex()) {
-            return server.appendEntriesAsync(request);
-        }
-        synchronized (division) { // the lock of Ratis, so that no election sees the configuration between two calls
-            if (!division.getInfo().isFollower()) {
-                throw new IOException(server.getId() + " is not a follower");
-            }
-            return appendAsFollower(server, division.getRaftLog(), request);
-        }
-    }
-
-    private static CompletableFuture<AppendEntriesReplyProto> appendAsFollower(
             RaftServer server, RaftLog raftLog, AppendEntriesRequestProto request) throws IOException {
         AppendEntriesRequestProto rest = withoutKnownEntries(request, raftLog);
         if (rest.getEntriesCount() == 0) {
@@ -52,16 +36,13 @@ final class OverlappingAppends {
                     .thenApply(reply -> confirmUpTo(rest.getPreviousLog().getIndex(), reply));
         }
         // Ratis refuses to see committed entries again. The next request brings the commit index.
-        AppendEntriesRequestProto repeatable = withoutCommit(rest).build();
+        AppendEntriesRequestProto repeatable =
+                rest.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build();
         CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(repeatable);
         if (contains(raftLog, rest.getEntries(0))) {
             var unused = server.appendEntriesAsync(repeatable);
         }
         return reply;
-    }
-
-    private static AppendEntriesRequestProto.Builder withoutCommit(AppendEntriesRequestProto request) {
-        return request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
     }
 
     private static AppendEntriesRequestProto withoutKnownEntries(AppendEntriesRequestProto request, RaftLog raftLog) {

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm.transport;
+package io.stanchion.raftsm.correction;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * Reads the leader's log for one follower. The latest entries are in memory. Older ones may be on disk only, and are read on a thread of
  * their own: the event loop that asks for them also serves the other followers.
  */
-final class LogReader {
+public final class LogReader {
     /** Ratis has at least 8 MB of the log in memory. Unless entries are larger than most, these are among them. */
     private static final int LATEST_ENTRIES = 16;
 
@@ -24,18 +24,18 @@ final class LogReader {
     private final Executor disk;
 
     /** @param disk runs what may wait for the disk */
-    LogReader(RaftLog log, Executor disk) {
+    public LogReader(RaftLog log, Executor disk) {
         this.log = log;
         this.disk = disk;
     }
 
     /** Whether {@link #read} returns without waiting for the disk. */
-    boolean isInMemory(long first) {
+    public boolean isInMemory(long first) {
         return log.getNextIndex() - first <= LATEST_ENTRIES;
     }
 
-    /** Ratis' own method keeps the entries that it has read when it fails, and then fails forever. */
-    List<LogEntryProto> read(long first) throws IOException {
+    /** {@code LogAppenderBase.newAppendEntriesRequest} keeps the entries that it has read when it fails, and then fails forever. */
+    public List<LogEntryProto> read(long first) throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         long end = log.getNextIndex();
         int bytes = 0;
@@ -50,7 +50,7 @@ final class LogReader {
         return entries;
     }
 
-    CompletableFuture<List<LogEntryProto>> readFromDisk(long first) {
+    public CompletableFuture<List<LogEntryProto>> readFromDisk(long first) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {

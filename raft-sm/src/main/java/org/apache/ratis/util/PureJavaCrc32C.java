@@ -1,14 +1,15 @@
 package org.apache.ratis.util;
 
+import io.stanchion.raftsm.correction.ReplacesRatisClass;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
  * The checksum of log entries. Stands in for the class of this name in Ratis, which runs on Java 8 too and therefore computes in Java. The
- * JDK has used an instruction of the processor since Java 9. With messages of 1 KiB, the difference is a sixth of a follower's processor
- * time. The launcher puts this jar before Ratis on the class path.
+ * JDK has used an instruction of the processor since Java 9. Ratis uses this class when it reads a segment.
  */
+@ReplacesRatisClass
 public class PureJavaCrc32C implements Checksum {
     private final CRC32C crc = new CRC32C();
 
