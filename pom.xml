@@ -75,9 +75,10 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.0</jspecify.version>
     <jnats.version>2.26.4</jnats.version>
-    <bouncycastle.version>2.73.11</bouncycastle.version>
+    <bcprov.version>2.73.12.1</bcprov.version>
+    <bcpkix.version>2.73.11</bcpkix.version>
     <corretto.cryptography.version>2.5.0</corretto.cryptography.version>
-    <postgresql.version>42.7.11</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <stan.version>2.2.3</stan.version>
 
     <junit.version>5.14.4</junit.version>
@@ -299,12 +300,12 @@
         <!-- The version that jnats uses, like the next one. -->
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-lts8on</artifactId>
-        <version>${bouncycastle.version}</version>
+        <version>${bcpkix.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-lts8on</artifactId>
-        <version>${bouncycastle.version}</version>
+        <version>${bcprov.version}</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.cryptools</groupId>
