@@ -3,7 +3,8 @@
   Makes the release archives: one for each platform. Maven calls this (pom.xml).
 
   trim        Takes the native libraries out of two jars. RocksDB's jar has them for 15 platforms, 90 MB in all. Those in the jar of Ratis are for
-              TLS with OpenSSL; Stanchion uses the JDK's TLS.
+              TLS with OpenSSL; Stanchion uses the JDK's TLS. Also takes out the classes of Ratis that raft-sm replaces, so that
+              the jars work in any order.
   all         Packs the directory that distribution.xml describes, for each platform.
   host        The same for the platform of this machine only.
   none        Packs nothing.
@@ -14,6 +15,14 @@
     <basename property="rocksdb.name" file="${org.rocksdb:rocksdbjni:jar}"/>
     <zip destfile="${trimmed}/${rocksdb.name}" update="false">
       <zipfileset src="${org.rocksdb:rocksdbjni:jar}" excludes="librocksdbjni-*"/>
+    </zip>
+    <basename property="ratis-common.name" file="${org.apache.ratis:ratis-common:jar}"/>
+    <zip destfile="${trimmed}/${ratis-common.name}">
+      <zipfileset src="${org.apache.ratis:ratis-common:jar}" excludes="**/PureJavaCrc32C.class"/>
+    </zip>
+    <basename property="ratis-server.name" file="${org.apache.ratis:ratis-server:jar}"/>
+    <zip destfile="${trimmed}/${ratis-server.name}">
+      <zipfileset src="${org.apache.ratis:ratis-server:jar}" excludes="**/SegmentedRaftLogOutputStream.class"/>
     </zip>
     <basename property="ratis.name" file="${org.apache.ratis:ratis-thirdparty-misc:jar}"/>
     <zip destfile="${trimmed}/${ratis.name}">

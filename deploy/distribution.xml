@@ -39,6 +39,7 @@
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>LICENSE</include>
+        <include>NOTICE</include>
         <include>CHANGELOG.md</include>
       </includes>
     </fileSet>
@@ -60,8 +61,10 @@
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
       <excludes>
-        <!-- These two are in the directory "trimmed". -->
+        <!-- These are in the directory "trimmed". -->
         <exclude>org.rocksdb:rocksdbjni</exclude>
+        <exclude>org.apache.ratis:ratis-common</exclude>
+        <exclude>org.apache.ratis:ratis-server</exclude>
         <exclude>org.apache.ratis:ratis-thirdparty-misc</exclude>
       </excludes>
     </dependencySet>

@@ -3,6 +3,7 @@
 #   docker build -t stanchion:0.1.0 -f docker/Dockerfile .
 
 FROM eclipse-temurin:25-jre
+COPY LICENSE NOTICE /opt/stanchion/
 COPY bin /opt/stanchion/bin
 COPY conf/jvm.options /opt/stanchion/conf/
 COPY lib /opt/stanchion/lib

@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,39 @@ class ArchiveIT {
                     .containsExactlyInAnyOrderElementsOf(
                             names(unpack(hostPlatform()).resolve("lib"), ".jar"));
         }
+    }
+
+    @Test
+    void shouldNameEveryLibraryInTheNotice() throws Exception {
+        unpack(hostPlatform());
+        Path home = unpack("tests");
+        List<String> prefixes = Pattern.compile("(\\S+-)\\*")
+                .matcher(Files.readString(home.resolve("NOTICE")))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+        String ownSuffix = home.getFileName().toString().replace("stanchion", "") + ".jar";
+
+        assertThat(names(home.resolve("lib"), ".jar"))
+                .filteredOn(jar -> !jar.endsWith(ownSuffix) && prefixes.stream().noneMatch(jar::startsWith))
+                .as("libraries that NOTICE does not name")
+                .isEmpty();
+    }
+
+    @Test
+    void shouldHoldOnlyTheReplacementsOfRatisClasses() throws Exception {
+        Path lib = unpack(hostPlatform()).resolve("lib");
+        List<String> classes = new ArrayList<>();
+        for (String name : names(lib, ".jar")) {
+            try (JarFile jar = new JarFile(lib.resolve(name).toFile())) {
+                jar.stream()
+                        .map(entry -> entry.getName())
+                        .filter(entry -> entry.matches("org/apache/ratis/(server|util)/.*\\.class"))
+                        .forEach(classes::add);
+            }
+        }
+
+        assertThat(classes).isNotEmpty().doesNotHaveDuplicates();
     }
 
     @Test
