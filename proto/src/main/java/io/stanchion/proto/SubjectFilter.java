@@ -2,6 +2,7 @@ package io.stanchion.proto;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +13,16 @@ public final class SubjectFilter {
     public static final SubjectFilter ALL = new SubjectFilter(List.of(Pattern.of(">")));
 
     private static final byte SEPARATOR = '.';
+    private static final ByteString ONE_TOKEN = ByteString.copyFromUtf8("*");
+    private static final ByteString REST = ByteString.copyFromUtf8(">");
+
+    /** Up to this many patterns are compared with a subject one by one. */
+    private static final int COMPARED_MAX = 4;
 
     private final List<Pattern> patterns;
+
+    /** Ordered token by token. So the patterns that begin with the same tokens are adjacent, and form a trie that needs no nodes. */
+    private final List<Pattern> sorted;
 
     /** @param literalBytes the length of the text before the first wildcard */
     public record Pattern(ByteString text, int literalBytes) {
@@ -36,29 +45,55 @@ public final class SubjectFilter {
         }
 
         public boolean matches(ByteString subject) {
-            if (isLiteral()) {
-                return text.equals(subject);
-            }
-            int at = 0;
-            int subjectAt = 0;
+            return isLiteral() ? text.equals(subject) : matchesFrom(0, subject, 0);
+        }
+
+        /** Reads no more of the pattern than of the subject. */
+        private boolean matchesFrom(int start, ByteString subject, int subjectStart) {
+            int at = start;
+            int subjectAt = subjectStart;
             while (at <= text.size() && subjectAt <= subject.size()) {
                 if (isRest(text, at)) {
                     return true;
                 }
-                int end = tokenEnd(text, at);
                 int subjectEnd = tokenEnd(subject, subjectAt);
-                if (!isOneToken(text, at) && !areEqual(text, at, end, subject, subjectAt, subjectEnd)) {
+                if (isOneToken(text, at)) {
+                    at += 2;
+                } else if (compareTokens(text, at, subject, subjectAt) == 0) {
+                    at += subjectEnd - subjectAt + 1;
+                } else {
                     return false;
                 }
-                at = end + 1;
                 subjectAt = subjectEnd + 1;
             }
             return at > text.size() && subjectAt > subject.size();
+        }
+
+        /** One bit for each token that is {@code *}. */
+        private long shape() {
+            long shape = 0;
+            for (int at = 0, token = 0; at < text.size(); at = tokenEnd(text, at) + 1, token++) {
+                shape |= isOneToken(text, at) ? 1L << token : 0;
+            }
+            return shape;
         }
     }
 
     private SubjectFilter(List<Pattern> patterns) {
         this.patterns = patterns;
+        sorted = patterns.size() <= COMPARED_MAX
+                ? patterns
+                : patterns.stream().sorted(SubjectFilter::compare).toList();
+    }
+
+    private static int compare(Pattern one, Pattern other) {
+        for (int at = 0; at <= Math.min(one.text.size(), other.text.size()); at = tokenEnd(one.text, at) + 1) {
+            int order = compareTokens(one.text, at, other.text, at);
+            if (order != 0) {
+                return order;
+            }
+        }
+        return one.text.size() - other.text.size();
     }
 
     /** @param pattern empty for all subjects */
@@ -92,15 +127,12 @@ public final class SubjectFilter {
             if (isRest(one, at) || isRest(other, otherAt)) {
                 return true;
             }
-            int end = tokenEnd(one, at);
-            int otherEnd = tokenEnd(other, otherAt);
-            if (!isOneToken(one, at)
-                    && !isOneToken(other, otherAt)
-                    && !areEqual(one, at, end, other, otherAt, otherEnd)) {
+
+            if (!isOneToken(one, at) && !isOneToken(other, otherAt) && compareTokens(one, at, other, otherAt) != 0) {
                 return false;
             }
-            at = end + 1;
-            otherAt = otherEnd + 1;
+            at = tokenEnd(one, at) + 1;
+            otherAt = tokenEnd(other, otherAt) + 1;
         }
         return at > one.size() && otherAt > other.size();
     }
@@ -123,17 +155,20 @@ public final class SubjectFilter {
         return at + 1 == text.size() && text.byteAt(at) == '>';
     }
 
-    private static boolean areEqual(
-            ByteString one, int start, int end, ByteString other, int otherStart, int otherEnd) {
-        if (end - start != otherEnd - otherStart) {
-            return false;
-        }
-        for (int i = 0; i < end - start; i++) {
-            if (one.byteAt(start + i) != other.byteAt(otherStart + i)) {
-                return false;
+    private static int compareTokens(ByteString one, int start, ByteString other, int otherStart) {
+        for (int i = 0; ; i++) {
+            int own = tokenByte(one, start + i);
+            int order = own - tokenByte(other, otherStart + i);
+            if (order != 0 || own < 0) {
+                return order;
             }
         }
-        return true;
+    }
+
+    /** Negative at the end of a token. */
+    private static int tokenByte(ByteString text, int at) {
+        byte found = at < text.size() ? text.byteAt(at) : SEPARATOR;
+        return found == SEPARATOR ? -1 : Byte.toUnsignedInt(found);
     }
 
     public List<Pattern> patterns() {
@@ -151,13 +186,56 @@ public final class SubjectFilter {
         return patterns.stream().allMatch(Pattern::isLiteral);
     }
 
+    /** About how often {@link #matches} reads a subject: one binary search for each set of positions at which patterns have wildcards. */
+    public int comparisons() {
+        long shapes = patterns.stream().mapToLong(Pattern::shape).distinct().count();
+        int depth = Integer.SIZE - Integer.numberOfLeadingZeros(patterns.size());
+        return (int) Math.min(patterns.size(), shapes * (COMPARED_MAX + depth));
+    }
+
     public boolean matches(ByteString subject) {
-        for (Pattern pattern : patterns) {
-            if (pattern.matches(subject)) {
-                return true;
+        return patterns.size() == 1 ? patterns.get(0).matches(subject) : matchesAny(sorted, 0, subject, 0);
+    }
+
+    /** @param candidates are sorted, and have the same text before {@code at}, which matches the subject before {@code subjectAt} */
+    private static boolean matchesAny(List<Pattern> candidates, int at, ByteString subject, int subjectAt) {
+        if (candidates.size() <= COMPARED_MAX) {
+            for (Pattern pattern : candidates) {
+                if (pattern.matchesFrom(at, subject, subjectAt)) {
+                    return true;
+                }
+            }
+            return false;
+        } else if (subjectAt > subject.size()) {
+            return candidates.get(0).text.size() < at;
+        }
+        List<Pattern> rest = withToken(candidates, at, REST, 0);
+        int next = tokenEnd(subject, subjectAt) + 1;
+        return (!rest.isEmpty() && isRest(rest.get(0).text, at))
+                || matchesAny(withToken(candidates, at, ONE_TOKEN, 0), at + 2, subject, next)
+                || (!isOneToken(subject, subjectAt)
+                        && matchesAny(
+                                withToken(candidates, at, subject, subjectAt), at + next - subjectAt, subject, next));
+    }
+
+    private static List<Pattern> withToken(List<Pattern> candidates, int at, ByteString text, int start) {
+        ToIntFunction<Pattern> order =
+                pattern -> pattern.text.size() < at ? -1 : compareTokens(pattern.text, at, text, start);
+        return candidates.subList(countBelow(candidates, order, 0), countBelow(candidates, order, 1));
+    }
+
+    private static int countBelow(List<Pattern> candidates, ToIntFunction<Pattern> order, int bound) {
+        int low = 0;
+        int high = candidates.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (order.applyAsInt(candidates.get(middle)) < bound) {
+                low = middle + 1;
+            } else {
+                high = middle;
             }
         }
-        return false;
+        return low;
     }
 
     @Override

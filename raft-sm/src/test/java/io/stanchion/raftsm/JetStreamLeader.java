@@ -28,6 +28,7 @@ import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.consumer.ConsumerScan;
+import io.stanchion.raftsm.model.stream.Work;
 import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -288,21 +289,40 @@ final class JetStreamLeader implements JetStreamSink {
     }
 
     @Override
-    public void scan(long member, long channelId, Supplier<ScanRequest> onStarted, Consumer<ScanResult> onResult) {
-        scans++;
+    public void scan(
+            long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult) {
+        Runnable finish = () -> startScan(member, onStarted, request -> {
+            ScanResult result = ConsumerScan.run(request, log.content(), Work.unlimited());
+            otherThreads.add(() -> onResult.accept(result));
+        });
+        if (++scans % 3 == 0) { // these exceed their first turn
+            startScan(member, onStarted, request -> {
+                if (consumers.ownerOf(member) != null) {
+                    onInterrupted.run();
+                    finish.run();
+                }
+            });
+        } else {
+            finish.run();
+        }
+    }
+
+    private void startScan(long member, Supplier<ScanRequest> onStarted, Consumer<ScanRequest> scan) {
         otherThreads.add(() -> {
             if (consumers.ownerOf(member) != null) {
                 ScanRequest request = onStarted.get();
-                otherThreads.add(() -> {
-                    ScanResult result = ConsumerScan.run(request, log.content());
-                    otherThreads.add(() -> onResult.accept(result));
-                });
+                otherThreads.add(() -> scan.accept(request));
             }
         });
     }
 
     @Override
-    public boolean tryMatch(long estimatedNanos, Runnable task) {
+    public boolean tryFollow(String account, long estimatedNanos) {
+        return true;
+    }
+
+    @Override
+    public boolean tryMatch(String account, long estimatedNanos, Runnable task) {
         if (hasTimeToMatch) {
             task.run();
         }

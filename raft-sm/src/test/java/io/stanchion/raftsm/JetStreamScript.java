@@ -323,17 +323,24 @@ final class JetStreamScript implements JetStreamSink {
     }
 
     @Override
-    public void scan(long member, long channelId, Supplier<ScanRequest> onStarted, Consumer<ScanResult> onResult) {
+    public void scan(
+            long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult) {
         tasks.add(() -> {
-            Stream stream = state.get().streams().byId(channelId);
-            if (stream != null && consumers.ownerOf(member) != null) {
-                onResult.accept(ConsumerScan.run(onStarted.get(), stream.content()));
+            ScanRequest request = consumers.ownerOf(member) == null ? null : onStarted.get();
+            Stream stream = request == null ? null : state.get().streams().byId(request.channelId());
+            if (request != null && stream != null) {
+                onResult.accept(ConsumerScan.run(request, stream.content(), Work.unlimited()));
             }
         });
     }
 
     @Override
-    public boolean tryMatch(long estimatedNanos, Runnable task) {
+    public boolean tryFollow(String account, long estimatedNanos) {
+        return true;
+    }
+
+    @Override
+    public boolean tryMatch(String account, long estimatedNanos, Runnable task) {
         task.run();
         return true;
     }

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
 import io.stanchion.raftsm.delivery.pending.Span;
 import org.jspecify.annotations.Nullable;
@@ -73,5 +74,9 @@ public record Delivery(
     /** The messages from this sequence on. There must be at least one. */
     public Delivery from(long sequence) {
         return of(span().part(sequence, last));
+    }
+
+    public String account() {
+        return QualifiedName.of(channel).account();
     }
 }

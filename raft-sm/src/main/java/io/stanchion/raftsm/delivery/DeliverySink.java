@@ -29,6 +29,11 @@ public interface DeliverySink {
         return MemberBuffer.NONE;
     }
 
+    /** Runs a task when its account has a turn, unless an equal task is still waiting. The default runs it at once. */
+    default void inTurn(String account, Runnable task) {
+        task.run();
+    }
+
     /** Drops the queued deliveries of a subscription that is gone. */
     void cancel(long subscription);
 

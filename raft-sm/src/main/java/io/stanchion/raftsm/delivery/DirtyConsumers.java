@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
+import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

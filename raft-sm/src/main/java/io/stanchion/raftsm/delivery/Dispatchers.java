@@ -7,6 +7,7 @@ import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
+import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,6 +49,7 @@ public final class Dispatchers {
 
     private final DirtyConsumers dirtyConsumers;
     private final PrefetchReports prefetchReports;
+    private final DispatchTurns turns;
     private final List<EarlyAck> earlyAcks = new ArrayList<>();
     /** What the early acks have settled, by consumer, until the first report. A member on demand is restored after them. */
     private final Map<Long, List<SequenceRanges>> settledEarly = new HashMap<>();
@@ -71,6 +73,11 @@ public final class Dispatchers {
         this.limit = limit;
         this.dirtyConsumers = new DirtyConsumers(term);
         this.prefetchReports = new PrefetchReports(members, consumers, dirtyConsumers, this::deliverNew);
+        this.turns = new DispatchTurns(this, sink, members, ackInboxes);
+    }
+
+    public DispatchTurns turns() {
+        return turns;
     }
 
     /** @param maxMemoryBytes the whole budget, as in the settings; 0 is unlimited */
@@ -196,8 +203,7 @@ public final class Dispatchers {
     }
 
     /**
-     * Called when an administrator has moved a consumer to another position. The pending messages of the former members
-     * are dropped.
+     * Called when an administrator has moved a consumer to another position. The pending messages of the former members are dropped.
      *
      * @param formerMembers all members of the former consumer
      * @param moved replaces the former consumer, with nothing pending
@@ -225,7 +231,7 @@ public final class Dispatchers {
         ChannelRange channel = channels.get(channelId);
         if (channel != null) {
             channel.advance(firstStored, lastStored);
-            channel.consumers.values().forEach(this::deliverNew);
+            turns.serve(channel);
         }
     }
 
@@ -295,10 +301,7 @@ public final class Dispatchers {
         }
     }
 
-    /**
-     * A subscriber has acknowledged messages. An ack that matches no pending message is ignored, because the protocol
-     * has no reply to an ack.
-     */
+    /** A subscriber has acknowledged messages. An ack that matches no pending message is ignored, because the protocol has no reply to an ack. */
     public void acknowledge(String ackInbox, SequenceRanges done) {
         if (done.ranges() == 0) {
             return;
@@ -453,7 +456,7 @@ public final class Dispatchers {
             Dispatcher consumer = consumers.get(progress.getConsumer());
             if (consumer != null) {
                 consumer.reported(progress);
-                deliverNew(consumer);
+                turns.serve(consumer);
             }
         }
     }
@@ -484,10 +487,7 @@ public final class Dispatchers {
         }
     }
 
-    /**
-     * Called when a dead letter cannot be stored. The message is redelivered, and tried again as a dead letter if that
-     * delivery fails.
-     */
+    /** Called when a dead letter cannot be stored. The message is redelivered, and tried again as a dead letter if that delivery fails. */
     public void onDeadLetterRefused(ExhaustedMessage message) {
         Dispatcher consumer = consumers.get(message.consumer());
         if (consumer != null) {

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import java.util.Map;
 
 /** Tells the {@link Dispatchers} about sequences that subscribers never get, and so never acknowledge. Owned by the leader's thread, as they are. */
 public final class SkippedMessages {
@@ -13,9 +14,11 @@ public final class SkippedMessages {
 
     /** @param deleted all single messages that this channel has deleted */
     public void onDeleted(long channelId, SequenceRanges deleted) {
-        for (Dispatcher consumer : dispatchers.consumersOf(channelId).values()) {
-            consumer.channel().deleted = deleted;
-            dispatchers.deliverNew(consumer);
+        Map.Entry<Long, Dispatcher> any = dispatchers.consumersOf(channelId).firstEntry();
+        if (any != null) {
+            ChannelRange channel = any.getValue().channel();
+            channel.deleted = deleted;
+            dispatchers.turns().serve(channel);
         }
     }
 

@@ -47,6 +47,7 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
     private final Deque<PendingCall> unsent = new ArrayDeque<>();
     private final Map<Long, PendingCall> sent = new LinkedHashMap<>();
     private final Map<ClientMemory.Owner, Long> bytesByOwner = new HashMap<>();
+    private final Map<String, Long> bytesByAccount = new HashMap<>();
     private long bytes;
     private long nextNumber;
     private @Nullable Destination destination;
@@ -68,7 +69,7 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
 
     /**
      * @param ownServer receives the frames while this node leads
-     * @param bytesMax the memory for all unanswered requests. One user may hold as much as remains free
+     * @param bytesMax the memory for all unanswered requests. One user may hold as much as remains free, and one account twice that
      * @param firstNumber greater than any number that an earlier process of this node has used
      */
     public CallForwarder(CallContext context, Consumer<LeaderFrame> ownServer, long bytesMax, long firstNumber) {
@@ -92,11 +93,12 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
     /** Returns the refusal, or null if the call was added. Pulls may wait for ever, so they leave room for the acks of their user. */
     private synchronized @Nullable LeaderReply tryAdd(PendingCall call) {
         long owned = bytesByOwner.getOrDefault(call.owner(), 0L);
-        if (isClosed || owned + call.bytes() > (bytesMax - bytes) / (call.isPull() ? 2 : 1)) {
+        long ofAccount = bytesByAccount.getOrDefault(call.owner().account(), 0L);
+        long share = (bytesMax - bytes) / (call.isPull() ? 2 : 1);
+        if (isClosed || owned + call.bytes() > share || ofAccount + call.bytes() > 2 * share) {
             return isClosed ? UNAVAILABLE : OVERLOADED;
         }
-        bytesByOwner.put(call.owner(), owned + call.bytes());
-        bytes += call.bytes();
+        charge(call.owner(), call.bytes());
         unsent.add(call);
         if (!isPolling) {
             isPolling = true;
@@ -107,10 +109,16 @@ public final class CallForwarder implements LeaderCalls, AutoCloseable {
 
     /** Returns the task that reports the reply, to be run without the lock. */
     private Runnable finish(PendingCall call, LeaderReply reply) {
-        bytes -= call.bytes();
-        bytesByOwner.computeIfPresent(
-                call.owner(), (owner, owned) -> owned == call.bytes() ? null : owned - call.bytes());
+        charge(call.owner(), -call.bytes());
         return () -> call.complete(reply);
+    }
+
+    private void charge(ClientMemory.Owner owner, long more) {
+        bytes += more;
+        bytesByOwner.merge(owner, more, Long::sum);
+        bytesByOwner.remove(owner, 0L);
+        bytesByAccount.merge(owner.account(), more, Long::sum);
+        bytesByAccount.remove(owner.account(), 0L);
     }
 
     /** Sends what is waiting, without the delay of the next poll. Call this when a leader may have become ready. */

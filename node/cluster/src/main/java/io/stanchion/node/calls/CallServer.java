@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,8 @@ public final class CallServer implements AutoCloseable {
         this.reads = new ReadQueue(context, this::read);
         this.barriers = new CatalogBarriers(context);
         repliesByGateway.put(
-                context.nodeId(), new ReceivedCall.Replies((request, reply) -> ownGateway.accept(reply), () -> true));
+                context.nodeId(),
+                new ReceivedCall.Replies((request, reply) -> ownGateway.accept(reply), account -> true));
     }
 
     public void onLeaderReady(long term) {
@@ -102,8 +104,8 @@ public final class CallServer implements AutoCloseable {
     }
 
     /** A former leader may replace its database at any time, and finds nothing meanwhile. */
-    private void read(ReceivedCall call) {
-        QueryReply reply = work.read(call.request().getAccount(), call.request().getRead());
+    private void read(ReceivedCall call, BooleanSupplier isInterrupted) {
+        QueryReply reply = work.read(call.request().getAccount(), call.request().getRead(), isInterrupted);
         if (probes == null && !call.request().getRead().hasStepDown()) {
             call.refuse();
         } else {

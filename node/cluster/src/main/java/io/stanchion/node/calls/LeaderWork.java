@@ -4,6 +4,7 @@ import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** What a leader does with the requests of gateways. Thread-safe. */
@@ -19,6 +20,6 @@ public interface LeaderWork {
      */
     boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater);
 
-    /** Answers a query. May block. */
-    QueryReply read(String account, Query query);
+    /** Answers a query. May block. A long query polls the condition, and throws a {@link java.util.concurrent.CancellationException} when it holds. */
+    QueryReply read(String account, Query query, BooleanSupplier isInterrupted);
 }

@@ -5,7 +5,7 @@ import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.QueryReply;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * A request on the leader.
@@ -15,8 +15,12 @@ import java.util.function.BooleanSupplier;
  */
 record ReceivedCall(String gateway, long number, LeaderRequest request, long sinceNanos, Replies replies) {
 
-    /** Thread-safe; no call blocks. */
-    record Replies(BiConsumer<LeaderRequest, NumberedReply> path, BooleanSupplier hasRoom) {}
+    /**
+     * Thread-safe; no call blocks.
+     *
+     * @param hasRoom for more replies to an account
+     */
+    record Replies(BiConsumer<LeaderRequest, NumberedReply> path, Predicate<String> hasRoom) {}
 
     void reply(LeaderReply reply) {
         replies.path.accept(

@@ -1,21 +1,24 @@
 package io.stanchion.node.calls;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.fair.FairQueue;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies to one gateway. Those that collect until the thread of its link runs travel in one frame. Thread-safe.
+ * The replies to one gateway. Those that collect until the thread of its link runs travel in one frame. Accounts take turns, and a byte
+ * counts as a nanosecond. Thread-safe.
  *
  * <p>Queries that read the store wait for {@link #hasRoom}. The leader's thread cannot wait, so a backlog of its replies is limited: first the
- * longer ones become failures, then replies are dropped, and their requests time out.
+ * longer ones become failures, then replies are dropped, and their requests time out. These limits spare an account that has little in the backlog.
  */
 final class ReplyOutbox {
     /** A larger reply is sent in parts, so that it neither overflows the queue of the link nor delays other frames. */
@@ -26,6 +29,7 @@ final class ReplyOutbox {
     /** More than the queries that wait for room can add. Parts do not count, because one message may be larger. */
     static final long BACKLOG_BYTES_MAX = 8 << 20;
 
+    private static final int SPARED_BYTES_MAX = 64 << 10;
     private static final int SHORT_REPLY_BYTES_MAX = 4 << 10;
 
     /** The objects of a reply. */
@@ -40,21 +44,37 @@ final class ReplyOutbox {
     private final String gateway;
 
     // Guarded by this.
-    private final Deque<NumberedReply> replies = new ArrayDeque<>();
+    private final FairQueue<Queued> replies = new FairQueue<>();
+    private final Map<String, Long> bytesByAccount = new HashMap<>();
     private long bytes;
     private long backlogBytes;
     private boolean isScheduled;
     private long scheduledNanos;
+
+    /** Compared by identity, because two parts of a reply may be equal. */
+    private static final class Queued {
+        final String account;
+        final NumberedReply reply;
+
+        Queued(String account, NumberedReply reply) {
+            this.account = account;
+            this.reply = reply;
+        }
+
+        long heapBytes() {
+            return (long) OVERHEAD_BYTES + reply.getSerializedSize();
+        }
+    }
 
     ReplyOutbox(CallContext context, String gateway) {
         this.context = context;
         this.gateway = gateway;
     }
 
-    /** Whether more queries of this gateway should be answered now. */
-    boolean hasRoom() {
+    /** Whether more queries of an account at this gateway should be answered now. */
+    boolean hasRoom(String account) {
         synchronized (this) {
-            if (Math.max(bytes, backlogBytes) > PART_BYTES) {
+            if (Math.max(bytes, backlogBytes) > PART_BYTES && !isSpared(account)) {
                 return false;
             }
         }
@@ -62,31 +82,38 @@ final class ReplyOutbox {
     }
 
     void add(LeaderRequest request, NumberedReply reply) {
-        long backlog = backlogBytes();
+        long backlog = backlogBytesFor(request.getAccount());
         // The end of a pull is never dropped: the gateway waits for it without a timeout, and limits its pulls.
         if (backlog > 2 * BACKLOG_BYTES_MAX && !request.getConsumer().hasPull()) {
             return;
         }
         boolean isRefused = backlog > BACKLOG_BYTES_MAX && reply.getSerializedSize() > SHORT_REPLY_BYTES_MAX;
         enqueue(
+                request.getAccount(),
                 isRefused
                         ? reply.toBuilder().setReply(CallForwarder.UNAVAILABLE).build()
                         : reply);
     }
 
-    private synchronized long backlogBytes() {
-        return backlogBytes;
+    private synchronized long backlogBytesFor(String account) {
+        return isSpared(account) ? 0 : backlogBytes;
+    }
+
+    private boolean isSpared(String account) {
+        return bytesByAccount.getOrDefault(account, 0L) <= SPARED_BYTES_MAX;
     }
 
     private static long backlogBytesOf(NumberedReply reply) {
         return reply.hasPart() || reply.hasLastPart() ? 0 : OVERHEAD_BYTES + reply.getSerializedSize();
     }
 
-    private void enqueue(NumberedReply reply) {
+    private void enqueue(String account, NumberedReply reply) {
         List<NumberedReply> parts = reply.getSerializedSize() > PART_BYTES ? split(reply) : List.of(reply);
         synchronized (this) {
             for (NumberedReply part : parts) {
-                replies.add(part);
+                Queued queued = new Queued(account, part);
+                replies.add(account, account, queued);
+                bytesByAccount.merge(account, queued.heapBytes(), Long::sum);
                 bytes += part.getSerializedSize();
                 backlogBytes += backlogBytesOf(part);
             }
@@ -131,6 +158,7 @@ final class ReplyOutbox {
 
     private synchronized void discard() {
         replies.clear();
+        bytesByAccount.clear();
         bytes = 0;
         backlogBytes = 0;
         isScheduled = false;
@@ -154,7 +182,12 @@ final class ReplyOutbox {
         LeaderFrame.Builder frame = LeaderFrame.newBuilder();
         long before = bytes;
         while (!replies.isEmpty() && before - bytes < FRAME_BYTES_MAX) {
-            NumberedReply reply = replies.remove();
+            var turn = Objects.requireNonNull(replies.poll());
+            Queued next = turn.item();
+            turn.end(next.heapBytes());
+            bytesByAccount.merge(next.account, -next.heapBytes(), Long::sum);
+            bytesByAccount.remove(next.account, 0L);
+            NumberedReply reply = next.reply;
             bytes -= reply.getSerializedSize();
             backlogBytes -= backlogBytesOf(reply);
             frame.addReplies(reply);

@@ -7,7 +7,9 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.delivery.time.Deadlines;
+import io.stanchion.node.delivery.time.Turns;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.HeartbeatProto;
 import io.stanchion.raftsm.effect.Effect.HeartbeatNow;
@@ -42,6 +44,7 @@ final class ClientHeartbeats {
     private final Mailbox mailbox;
     private final Clocks clocks;
     private final long intervalNanos;
+    private final Turns<Session> turns;
     private final Map<String, Session> sessions = new HashMap<>();
     private final Deadlines<Session> due = new Deadlines<>();
 
@@ -51,6 +54,7 @@ final class ClientHeartbeats {
         this.proposer = proposer;
         this.mailbox = mailbox;
         this.clocks = clocks;
+        this.turns = new Turns<>(clocks, () -> true, this::ask);
         this.intervalNanos = settings.heartbeatIntervalMillis() * NANOS_PER_MILLI;
     }
 
@@ -98,11 +102,13 @@ final class ClientHeartbeats {
         }
     }
 
-    void ask() {
+    /** Returns whether more heartbeats are due. An inbox may have any number of subscribers, so accounts take turns. */
+    boolean ask() {
         long now = clocks.monotonicNanos();
         for (Session session = due.pollDue(now); session != null; session = due.pollDue(now)) {
-            ask(session);
+            turns.add(QualifiedName.of(session.clientId).account(), session);
         }
+        return turns.runSlice();
     }
 
     /** On the clock of {@link Clocks#monotonicNanos()}, or {@link Deadlines#NONE}. */
@@ -115,6 +121,9 @@ final class ClientHeartbeats {
     }
 
     private void ask(Session session) {
+        if (!isOpen(session)) {
+            return;
+        }
         session.waiting++;
         long number = ++session.asked;
         if (!StanSubjects.isInbox(session.inbox)) {

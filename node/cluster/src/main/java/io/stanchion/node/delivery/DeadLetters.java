@@ -18,7 +18,7 @@ import io.stanchion.proto.command.DeadLettersReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.delivery.Dispatchers;
-import io.stanchion.raftsm.delivery.ExhaustedMessage;
+import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.stanchion.node.delivery.jetstream.JetStreamDeliveries;
 import io.stanchion.node.delivery.jetstream.JetStreamPorts;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.delivery.time.Deadlines;
+import io.stanchion.node.delivery.time.Turns;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.StartDeliveryProto;
@@ -36,9 +37,14 @@ import io.stanchion.raftsm.effect.Effect.StreamMessagesChanged;
 import io.stanchion.raftsm.effect.Effect.TermBegun;
 import io.stanchion.raftsm.model.view.Listing;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,12 +57,14 @@ import org.jspecify.annotations.Nullable;
  * thread {@code leader-term}.
  */
 final class Deliveries implements DeliverySink, InboxMonitor.Listener {
-    /** Pages sent between two timer checks. */
-    private static final int PAGES_PER_ITERATION = 16;
+    /** Gateways give up on a request before these times, and then accept further ones. So older requests are dropped, which bounds the queue. */
+    private static final long QUERY_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long ACKS_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final Proposer proposer;
     private final Clocks clocks;
-    private final BooleanSupplier mayDeliver;
+
     private final Dispatchers dispatchers;
     private final ProgressReports reports;
     private final InboxMonitor inboxes;
@@ -80,6 +88,17 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     /** When a dispatcher must check a subscription again, on the log's clock. */
     private final Deadlines<Long> ackDeadlines = new Deadlines<>();
 
+    /** What an account causes besides sending: dispatching, acks, ack deadlines, and requests for JetStream consumers. */
+    private final Turns<Runnable> tasks;
+
+    /** The subscriptions whose deadline has passed, and waits for its turn. */
+    private final Set<Long> expiring = new HashSet<>();
+
+    /** For each frame, how many of its acks wait for their turn. The gateways limit their frames. */
+    private final Map<FrameId, Integer> waitingAcks = new HashMap<>();
+
+    private record FrameId(String nodeId, long number) {}
+
     /** @param mayDeliver asked before a page is sent, because another node may have been elected while it was read from disk */
     Deliveries(
             Term term,
@@ -90,7 +109,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
             BooleanSupplier mayDeliver) {
         this.proposer = proposer;
         this.clocks = ports.clocks();
-        this.mayDeliver = mayDeliver;
+        this.tasks = new Turns<>(clocks, () -> true, Runnable::run);
         this.counters = ports.counters();
         this.rules = settings.deadLetters();
         this.dispatchers = new Dispatchers(
@@ -102,7 +121,10 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, ports);
         this.isPending = dispatchers::isPending;
         this.reports = new ProgressReports(dispatchers, deadLetters, proposer, ports.acks(), clocks);
-        this.inboxes = new InboxMonitor(clocks, subscription -> ackDeadlines.of(subscription) != Deadlines.NONE);
+        this.inboxes = new InboxMonitor(
+                clocks,
+                tasks,
+                subscription -> expiring.contains(subscription) || ackDeadlines.of(subscription) != Deadlines.NONE);
         RemoteBuffers buffers = new RemoteBuffers(term.number(), ports.acks());
         DeliveryTrace trace = new DeliveryTrace(ports.clientOf());
         this.runner = new DeliveryRunner(
@@ -115,7 +137,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                 inboxes,
                 trace,
                 mayDeliver,
-                settings.effectsMax());
+                clocks);
         this.groupPrefetcher = new GroupPrefetcher(buffers, new DeliveryPage(ports.reader()), runner, counters, trace);
         groupPrefetcher.setEnabled(settings.queueGroupPrefetch());
         this.newJetStream = given -> new JetStreamDeliveries(
@@ -180,29 +202,50 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         }
     }
 
-    /** Runs a request for JetStream consumers, in order, once the term has begun. */
-    void whenBegun(Consumer<JetStreamConsumers> request) {
+    /** Runs a request for JetStream consumers once the term has begun. The requests of an account keep their order. */
+    private void whenBegun(String account, long waitNanosMax, Consumer<JetStreamConsumers> request) {
+        long since = clocks.monotonicNanos();
+        Runnable task = () -> {
+            if (clocks.monotonicNanos() - since <= waitNanosMax) {
+                withJetStream(request);
+            }
+        };
         if (dispatchers.isActive() && early.isEmpty()) {
-            withJetStream(request);
+            tasks.add(account, task);
         } else {
-            early.add(() -> withJetStream(request));
+            early.add(() -> tasks.add(account, task));
         }
+    }
+
+    void onQuery(String account, Consumer<JetStreamConsumers> query) {
+        whenBegun(account, QUERY_NANOS_MAX, query);
     }
 
     /** Handles pulls, acks and flow control. The reply to acks waits until they are committed. */
     void onConsumerRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
-        whenBegun(consumers -> consumers.onRequest(account, request, reply -> {
-            if (reply.getDeliveredUntil() == 0) {
-                onReply.accept(reply);
-            } else if (request.getAcksCount() > 0) {
-                afterReport(() -> onReply.accept(reply));
-            } else {
-                reports.whenRecorded(() -> onReply.accept(reply));
-            }
-        }));
+        whenBegun(
+                account,
+                request.hasPull() ? Long.MAX_VALUE : ACKS_NANOS_MAX,
+                consumers -> consumers.onRequest(account, request, reply -> {
+                    if (reply.getDeliveredUntil() == 0) {
+                        onReply.accept(reply);
+                    } else if (request.getAcksCount() > 0) {
+                        afterReport(() -> onReply.accept(reply));
+                    } else {
+                        reports.whenRecorded(() -> onReply.accept(reply));
+                    }
+                }));
+    }
+
+    /** Runs the acks and requests that wait for their turn, because this node is about to stop leading. */
+    void finishTasks() {
+        while (!tasks.isEmpty()) {
+            tasks.runSlice();
+        }
     }
 
     void endPulls() {
+        finishTasks();
         if (jetStream != null) {
             jetStream.onShutdown();
         }
@@ -230,13 +273,34 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
             dispatchers.onSubscribeAnswered(acks.getAnswered());
             return;
         }
+        FrameId frame = new FrameId(nodeId, acks.getNumber());
+        if (waitingAcks.putIfAbsent(frame, acks.getAcksCount() + 1) != null) {
+            return; // the gateway has repeated it
+        }
         for (AckProto ack : acks.getAcksList()) {
-            if (SequenceRanges.checkPairs(ack.getRangesList()).isEmpty()) { // a faulty peer must not stop this leader
-                onPrefetchAck(ack);
-                dispatchers.acknowledge(ack.getAckInbox(), SequenceRanges.fromPairs(ack.getRangesList()));
+            String account = dispatchers.isActive() ? dispatchers.turns().accountOfAckInbox(ack.getAckInbox()) : null;
+            if (account == null) {
+                settle(frame, ack);
+            } else {
+                tasks.add(account, () -> settle(frame, ack));
             }
         }
-        reports.acknowledged(nodeId, acks.getNumber());
+        countDown(frame); // a frame may be empty
+    }
+
+    private void settle(FrameId frame, AckProto ack) {
+        if (SequenceRanges.checkPairs(ack.getRangesList()).isEmpty()) { // a faulty peer must not stop this leader
+            onPrefetchAck(ack);
+            dispatchers.acknowledge(ack.getAckInbox(), SequenceRanges.fromPairs(ack.getRangesList()));
+        }
+        countDown(frame);
+    }
+
+    private void countDown(FrameId frame) {
+        if (waitingAcks.merge(frame, -1, Integer::sum) == 0) {
+            waitingAcks.remove(frame);
+            reports.acknowledged(frame.nodeId, frame.number);
+        }
     }
 
     private void onPrefetchAck(AckProto ack) {
@@ -259,25 +323,25 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         }
         long now = clocks.logNanos();
         for (Long due = ackDeadlines.pollDue(now); due != null; due = ackDeadlines.pollDue(now)) {
-            dispatchers.expire(due);
+            expireInTurn(due);
         }
         inboxes.poll(this);
+        tasks.runSlice();
         runner.retryBackpressured();
-        boolean isAllowed = deliverPages();
-        boolean hasMore = jetStream != null && jetStream.runOnce();
+        boolean hasMore = runner.runSlice();
+        hasMore |= jetStream != null && jetStream.runOnce();
         reports.propose();
-        return hasMore || (isAllowed && !runner.isIdle());
+        return hasMore || !tasks.isEmpty();
     }
 
-    /** Returns false if it had to stop. */
-    private boolean deliverPages() {
-        for (int i = 0; i < PAGES_PER_ITERATION; i++) {
-            if (!mayDeliver.getAsBoolean()) {
-                return false;
-            }
-            runner.deliverPage();
+    private void expireInTurn(long subscription) {
+        String account = dispatchers.turns().accountOfSubscription(subscription);
+        if (account != null && expiring.add(subscription)) {
+            tasks.add(account, () -> {
+                expiring.remove(subscription);
+                dispatchers.expire(subscription);
+            });
         }
-        return true;
     }
 
     /** The next consumers, see {@link Dispatchers#statusesAfter}, and how many there are in all; empty until the term has begun. */
@@ -289,11 +353,6 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
 
     ProgressReports reports() {
         return reports;
-    }
-
-    /** Whether so much is queued that apply must wait. */
-    boolean isFull() {
-        return runner.isFull();
     }
 
     /** Whether messages wait for a subscriber that reads slowly. */
@@ -319,6 +378,11 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     }
 
     // Calls from the dispatchers
+
+    @Override
+    public void inTurn(String account, Runnable task) {
+        tasks.add(account, task);
+    }
 
     @Override
     public void deliver(Delivery delivery) {

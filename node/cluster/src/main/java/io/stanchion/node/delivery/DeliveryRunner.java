@@ -11,10 +11,12 @@ import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.node.delivery.large.LargeDeliveries;
 import io.stanchion.node.delivery.large.LargeMessage;
-import io.stanchion.proto.QualifiedName;
+import io.stanchion.node.delivery.time.Clocks;
+import io.stanchion.node.delivery.time.Turns;
 import io.stanchion.proto.Recipient;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.store.codec.MessageReader;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -22,7 +24,7 @@ import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers messages: in order within a subscription, and round-robin by page between subscriptions, so that one long backlog delays neither
+ * Delivers messages: in order within a subscription, and page by page in {@link Turns}, so that one long backlog delays neither
  * other subscriptions nor timers. Owned by the thread {@code leader-term}.
  *
  * <p>The leader does not learn whether a message arrived. If it did not, its ack is missing, and the message is redelivered.
@@ -37,13 +39,16 @@ final class DeliveryRunner {
     private final Term term;
     private final AccountBuses clients;
     private final StanCounters counters;
-    private final int backlogsMax;
+
     private final MessageReader reader;
     private final PageLoader loader;
     private final DeliveryPage page;
     private final LargeDeliveries large;
     private final Prefetcher prefetcher;
-    private final Map<Long, Backlog> backlogs = new LinkedHashMap<>();
+    private final Map<Long, Backlog> backlogs = new HashMap<>();
+
+    /** The subscriptions in {@link #backlogs}, and some that have left it since. */
+    private final Turns<Long> turns;
 
     /** Backlogs of subscriptions whose client is not connected at the moment, whose next page is being loaded, or that wait for a large message. */
     private final Map<Long, Backlog> parked = new LinkedHashMap<>();
@@ -66,14 +71,14 @@ final class DeliveryRunner {
             InboxMonitor inboxes,
             DeliveryTrace trace,
             BooleanSupplier mayDeliver,
-            int backlogsMax) {
+            Clocks clocks) {
         this.term = term;
         this.clients = clients;
         this.inboxes = inboxes;
         this.trace = trace;
         this.mayDeliver = mayDeliver;
         this.counters = counters;
-        this.backlogsMax = backlogsMax;
+        this.turns = new Turns<>(clocks, mayDeliver, this::takeTurn);
         this.reader = reader;
         this.loader = new PageLoader(reader, mailbox, this::resume);
         this.page = new DeliveryPage(reader);
@@ -91,13 +96,15 @@ final class DeliveryRunner {
         return prefetcher;
     }
 
-    /** Whether too many subscriptions wait for their turn. One effect may concern several, so the limit may be exceeded. */
-    boolean isFull() {
-        return backlogs.size() >= backlogsMax;
+    /** Delivers some pages. Returns whether there is more to send now. */
+    boolean runSlice() {
+        return turns.runSlice();
     }
 
-    boolean isIdle() {
-        return backlogs.isEmpty();
+    private void schedule(Backlog backlog) {
+        Delivery next = backlog.first();
+        backlogs.put(next.subscription(), backlog);
+        turns.add(next.account(), userOf(next), next.subscription());
     }
 
     /**
@@ -110,11 +117,12 @@ final class DeliveryRunner {
         if (backlog == null || !backlog.goesTo(delivery.inbox())) {
             parked.remove(subscription);
             backpressured.remove(subscription);
-            backlogs.remove(subscription);
             backlog = new Backlog(delivery.inbox());
-            backlogs.put(subscription, backlog);
+            backlog.add(delivery);
+            schedule(backlog);
+        } else {
+            backlog.add(delivery);
         }
-        backlog.add(delivery);
         return backlog;
     }
 
@@ -127,23 +135,14 @@ final class DeliveryRunner {
         return backlog != null ? backlog : backpressured.get(subscription);
     }
 
-    /** Delivers a page, or the part that flow control allows, to the subscription that has waited longest. */
-    void deliverPage() {
-        var oldest = backlogs.entrySet().iterator();
-        if (!oldest.hasNext()) {
+    /** Delivers a page, or the part that flow control allows. */
+    private void takeTurn(long subscription) {
+        Backlog backlog = backlogs.remove(subscription);
+        if (backlog == null) {
             return;
         }
-        Map.Entry<Long, Backlog> entry = oldest.next();
-        Long subscription = entry.getKey();
-        Backlog backlog = entry.getValue();
-        oldest.remove();
         MessageBus bus = clients.to(backlog.first().channel()).bus();
-        if (large.isBusy(subscription)
-                || !inboxes.isPresent(
-                        subscription,
-                        bus,
-                        Subject.of(backlog.first().inbox()),
-                        backlog.first().recipient())) {
+        if (large.isBusy(subscription) || !inboxes.isPresent(backlog.first(), bus)) {
             parked.put(subscription, backlog);
             return;
         }
@@ -155,7 +154,7 @@ final class DeliveryRunner {
         if (backlog.isPageRequested() || large.isBusy(subscription)) {
             parked.put(subscription, backlog);
         } else if (!backlog.isEmpty()) {
-            backlogs.put(subscription, backlog); // behind all others
+            schedule(backlog);
         }
     }
 
@@ -172,7 +171,7 @@ final class DeliveryRunner {
     long loadAhead(Delivery to, long first, long last) {
         long inMemory = reader.lastInMemory(to.channelId(), first, last);
         if (inMemory < last) {
-            loader.load(to.subscription(), to.channelId(), inMemory + 1, last);
+            loader.load(to.account(), to.subscription(), to.channelId(), inMemory + 1, last);
         }
         return inMemory;
     }
@@ -183,7 +182,7 @@ final class DeliveryRunner {
             Map.Entry<Long, Backlog> entry = all.next();
             if (inboxes.hasCredit(entry.getKey())) {
                 all.remove();
-                backlogs.put(entry.getKey(), entry.getValue());
+                schedule(entry.getValue());
             }
         }
     }
@@ -196,7 +195,7 @@ final class DeliveryRunner {
     void resume(long subscription) {
         Backlog waiting = parked.remove(subscription);
         if (waiting != null) {
-            backlogs.put(subscription, waiting);
+            schedule(waiting);
         }
     }
 
@@ -293,9 +292,12 @@ final class DeliveryRunner {
     }
 
     private static Owner ownerOf(Delivery delivery) {
+        return Owner.of(delivery.account(), userOf(delivery), delivery.subscription());
+    }
+
+    private static String userOf(Delivery delivery) {
         Recipient recipient = delivery.recipient();
-        String user = recipient == null ? "" : recipient.login().user();
-        return Owner.of(QualifiedName.of(delivery.channel()).account(), user, delivery.subscription());
+        return recipient == null ? "" : recipient.login().user();
     }
 
     /** A backlog whose first message is large. Anything may happen to it while that message is loaded. */
@@ -359,7 +361,7 @@ final class DeliveryRunner {
             return last;
         }
         backlog.setPageRequested(true);
-        loader.load(delivery.subscription(), delivery.channelId(), first, last);
+        loader.load(delivery.account(), delivery.subscription(), delivery.channelId(), first, last);
         return first - 1;
     }
 

@@ -23,12 +23,6 @@ final class EffectQueue {
     private final ArrayDeque<List<Effect>> entries = new ArrayDeque<>();
     private volatile boolean bounded = true;
 
-    /** Guarded by the lock. */
-    private long added;
-
-    /** Owned by the thread that polls. */
-    private long taken;
-
     EffectQueue(int max) {
         this.max = max;
     }
@@ -79,7 +73,7 @@ final class EffectQueue {
 
     private void add(List<Effect> ofOneEntry) {
         entries.add(ofOneEntry);
-        added++;
+
         filled.signal();
     }
 
@@ -110,9 +104,7 @@ final class EffectQueue {
 
     private @Nullable List<Effect> take() {
         List<Effect> next = entries.poll();
-        if (next != null) {
-            taken++;
-        }
+
         if (entries.size() < max) {
             roomy.signal();
         }
@@ -120,26 +112,15 @@ final class EffectQueue {
     }
 
     boolean isEmpty() {
+        return size() == 0;
+    }
+
+    int size() {
         lock.lock();
         try {
-            return entries.isEmpty();
+            return entries.size();
         } finally {
             lock.unlock();
         }
-    }
-
-    /** The position behind all that was added so far. */
-    long end() {
-        lock.lock();
-        try {
-            return added;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Whether all effects before this {@link #end position} were taken. Called by the thread that polls. */
-    boolean hasPassed(long position) {
-        return taken >= position;
     }
 }

@@ -4,9 +4,10 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.delivery.time.Deadlines;
+import io.stanchion.node.delivery.time.Turns;
 import io.stanchion.proto.Recipient;
+import io.stanchion.raftsm.delivery.Delivery;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +25,12 @@ final class InboxMonitor {
 
     private final Clocks clocks;
     private final LongPredicate isAwaited;
+    private final Turns<Runnable> turns;
     private final Map<Long, InboxState> inboxes = new HashMap<>();
     private long nextPoll;
 
     private static final class InboxState {
+        private final String account;
         private final MessageBus bus;
         private final Subject inbox;
         private final @Nullable Recipient recipient;
@@ -38,7 +41,10 @@ final class InboxMonitor {
         /** When the inbox was last seen to have a subscriber, on the log's clock. */
         private long presentNanos;
 
-        InboxState(MessageBus bus, Subject inbox, @Nullable Recipient recipient) {
+        private boolean isPollQueued;
+
+        InboxState(String account, MessageBus bus, Subject inbox, @Nullable Recipient recipient) {
+            this.account = account;
             this.bus = bus;
             this.inbox = inbox;
             this.recipient = recipient;
@@ -69,7 +75,8 @@ final class InboxMonitor {
     }
 
     /** @param isAwaited whether anything is pending at a subscription; others are not watched any longer */
-    InboxMonitor(Clocks clocks, LongPredicate isAwaited) {
+    InboxMonitor(Clocks clocks, Turns<Runnable> turns, LongPredicate isAwaited) {
+        this.turns = turns;
         this.clocks = clocks;
         this.isAwaited = isAwaited;
         this.nextPoll = clocks.monotonicNanos() + POLL_NANOS;
@@ -80,10 +87,13 @@ final class InboxMonitor {
      *
      * @param bus the bus that delivers to this subscription
      */
-    boolean isPresent(long subscription, MessageBus bus, Subject inbox, @Nullable Recipient recipient) {
+    boolean isPresent(Delivery next, MessageBus bus) {
+        long subscription = next.subscription();
+        Subject inbox = Subject.of(next.inbox());
+        Recipient recipient = next.recipient();
         InboxState inboxState = inboxes.get(subscription);
         if (inboxState == null || !inboxState.inbox.equals(inbox) || !inboxState.isOfSameUser(recipient)) {
-            inboxState = new InboxState(bus, inbox, recipient);
+            inboxState = new InboxState(next.account(), bus, inbox, recipient);
             inboxes.put(subscription, inboxState);
         }
         if (!inboxState.sent) {
@@ -114,25 +124,30 @@ final class InboxMonitor {
         return inboxState == null || target == null || inboxState.bus.isWritable(target);
     }
 
-    /** Checks all monitored inboxes if the poll interval has elapsed. */
+    /** Queues a check of each inbox if the poll interval has elapsed. Its cost depends on the wildcard subscriptions of the account. */
     void poll(Listener listener) {
         long now = clocks.monotonicNanos();
         if (now - nextPoll < 0) {
             return;
         }
         nextPoll = now + POLL_NANOS;
-        for (Iterator<Map.Entry<Long, InboxState>> all = inboxes.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<Long, InboxState> entry = all.next();
-            if (isAwaited.test(entry.getKey())) {
-                poll(entry.getKey(), entry.getValue(), listener);
-            } else {
-                listener.onNothingPending(entry.getKey());
-                all.remove();
+        inboxes.forEach((subscription, inboxState) -> {
+            if (!inboxState.isPollQueued) {
+                inboxState.isPollQueued = true;
+                turns.add(inboxState.account, () -> poll(subscription, inboxState, listener));
             }
-        }
+        });
     }
 
     private void poll(long subscription, InboxState inboxState, Listener listener) {
+        inboxState.isPollQueued = false;
+        if (inboxes.get(subscription) != inboxState) {
+            return;
+        } else if (!isAwaited.test(subscription)) {
+            listener.onNothingPending(subscription);
+            inboxes.remove(subscription);
+            return;
+        }
         Object present = inboxState.poll();
         if (present == inboxState.destination) {
             inboxState.presentNanos = present == null ? inboxState.presentNanos : clocks.logNanos();

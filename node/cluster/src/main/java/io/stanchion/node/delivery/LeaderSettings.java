@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * @param tickMillis how often the log's clock is moved if messages have an age limit
  * @param electionMillisMin the shortest time without a leader after which a node starts an election; longer for a standalone node
  * @param deadLetters which messages this node dead-letters when it leads
- * @param effectsMax entries whose effects may wait, and subscriptions that may wait for their turn to be sent to; beyond that apply waits
+ * @param effectsMax entries whose effects may wait; beyond that apply waits
  * @param queueGroupPrefetch whether messages are prefetched for members of queue groups
  */
 public record LeaderSettings(

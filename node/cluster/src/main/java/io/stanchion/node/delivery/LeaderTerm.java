@@ -14,10 +14,10 @@ import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
 import io.stanchion.raftsm.effect.Effect.SessionOpened;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,9 +57,6 @@ final class LeaderTerm implements Runnable {
     /** Tasks taken from the mailbox in the current iteration. */
     private final List<Runnable> received = new ArrayList<>();
 
-    /** Tasks that wait for effects, in the order of their arrival. Their gateways limit them. */
-    private final Queue<AfterEffects> deferred = new ArrayDeque<>();
-
     private final Proposer proposer;
     private final TermProposals proposals;
     private final Deliveries deliveries;
@@ -72,8 +69,6 @@ final class LeaderTerm implements Runnable {
     private final Set<String> awaited = new HashSet<>();
 
     private volatile boolean closed;
-
-    private record AfterEffects(long position, Runnable task) {}
 
     LeaderTerm(long term, LeaderSettings settings, LeaderContext ports) {
         this.term = term;
@@ -108,8 +103,8 @@ final class LeaderTerm implements Runnable {
     }
 
     /**
-     * Queues the effects of one entry, in log order. Blocks while too many are queued, so that entries are not applied much faster than
-     * messages are delivered. See {@link EffectQueue} for the exception.
+     * Queues the effects of one entry, in log order. Blocks while too many are queued.
+     * See {@link EffectQueue} for the exception.
      */
     void submit(List<Effect> ofOneEntry) {
         try {
@@ -131,22 +126,19 @@ final class LeaderTerm implements Runnable {
         });
     }
 
-    /** Runs a task on the thread of this term. Called from any thread. Returns false if the term is over. */
+    /** Runs a task on the thread of this term, after the effects of all applied entries. Called from any thread. Returns false if the term is over. */
     boolean execute(Runnable task) {
         post(task);
         return !closed;
     }
 
-    /** Like {@link #execute}, for a task that must see the effects of all entries that are applied now, even while deliveries hold them up. */
-    boolean executeAfterEffects(Runnable task) {
-        AfterEffects waiting = new AfterEffects(effects.end(), task);
-        return execute(() -> deferred.add(waiting));
-    }
-
     /** Completes when the log knows all that was delivered and acknowledged until now. Called from any thread. */
     CompletableFuture<Void> report() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        post(() -> awaitReport(deliveries.reports().now(), done));
+        post(() -> {
+            deliveries.finishTasks();
+            awaitReport(deliveries.reports().now(), done);
+        });
         return done;
     }
 
@@ -204,16 +196,14 @@ final class LeaderTerm implements Runnable {
         for (Runnable message = mailbox.poll(); message != null; message = mailbox.poll()) {
             received.add(message);
         }
-        takeEffects(); // first what the log had applied when the messages were sent, unless deliveries are full
+        takeEffects(); // first what the log had applied when the messages were sent
         received.forEach(Runnable::run);
         received.clear();
-        while (!deferred.isEmpty() && effects.hasPassed(deferred.element().position)) {
-            deferred.remove().task.run();
-        }
+
         proposals.propose();
         channels.fire();
-        heartbeats.ask();
-        return deliveries.runOnce() || (!deliveries.isFull() && !effects.isEmpty()) || !mailbox.isEmpty();
+        boolean hasMore = heartbeats.ask();
+        return deliveries.runOnce() || hasMore || !effects.isEmpty() || !mailbox.isEmpty();
     }
 
     private boolean mayDeliver() {
@@ -222,19 +212,11 @@ final class LeaderTerm implements Runnable {
         return certain && !closed;
     }
 
-    /**
-     * Dequeues one entry even if many subscriptions wait for their turn. Otherwise subscribers with endless backlogs would stop the log.
-     * Entries that are applied meanwhile wait for the next iteration, so that a busy log cannot stop requests and deliveries.
-     */
+    /** Entries that are applied meanwhile wait for the next iteration, so that a busy log cannot stop requests and deliveries. */
     private void takeEffects() {
-        long end = effects.end();
-        do {
-            List<Effect> next = effects.poll();
-            if (next == null) {
-                return;
-            }
-            perform(next);
-        } while (!deliveries.isFull() && !effects.hasPassed(end));
+        for (int left = effects.size(); left > 0; left--) {
+            perform(Objects.requireNonNull(effects.poll()));
+        }
     }
 
     private void perform(List<Effect> ofOneEntry) {
@@ -275,10 +257,7 @@ final class LeaderTerm implements Runnable {
     }
 
     private void awaitEffects() throws InterruptedException {
-        if (deliveries.isFull()) { // and may not deliver yet
-            TimeUnit.NANOSECONDS.sleep(BACKPRESSURE_POLL_NANOS);
-            return;
-        }
+
         long sleepMax = deliveries.isAnyBackpressured() ? BACKPRESSURE_POLL_NANOS : sleepNanosMax;
         long wait = Math.min(sleepMax, nanosToNextTimer());
         @Nullable List<Effect> next = wait <= 0 ? null : effects.poll(wait);

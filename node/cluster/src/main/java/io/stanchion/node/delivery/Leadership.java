@@ -184,17 +184,17 @@ public final class Leadership implements AutoCloseable {
     /** Like {@link #onConsumerRequest}, and in order with it, for a query about one consumer or a list of them. */
     public boolean queryConsumers(String account, Query query, Consumer<QueryReply> onReply) {
         return withDeliveries(
-                deliveries -> deliveries.whenBegun(consumers -> consumers.query(account, query, onReply)));
+                deliveries -> deliveries.onQuery(account, consumers -> consumers.query(account, query, onReply)));
     }
 
-    /** Like {@link #onConsumerRequest}, for a task that needs all earlier acks to be applied, with the retention that follows from them. */
-    public boolean afterAcksCommitted(Runnable task) {
-        return withDeliveries(deliveries -> deliveries.whenBegun(consumers -> deliveries.afterReport(task)));
+    /** Like {@link #onConsumerRequest}, for a task that needs the earlier acks of its account applied, with the retention that follows from them. */
+    public boolean afterAcksCommitted(String account, Runnable task) {
+        return withDeliveries(deliveries -> deliveries.onQuery(account, consumers -> deliveries.afterReport(task)));
     }
 
     private boolean withDeliveries(Consumer<Deliveries> action) {
         LeaderTerm leading = current.get();
-        return leading != null && leading.executeAfterEffects(() -> action.accept(leading.deliveries()));
+        return leading != null && leading.execute(() -> action.accept(leading.deliveries()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.stanchion.node.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.forwarding.NextHop;
@@ -15,6 +16,7 @@ import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +26,9 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +55,7 @@ class CallsTest {
     private final Node a = new Node("a");
     private final Node b = new Node("b");
     private final Node c = new Node("c");
-    private long nowMillis;
+    private volatile long nowMillis;
 
     private record Due(long millis, Runnable task) {}
 
@@ -62,6 +67,7 @@ class CallsTest {
         final String id;
         final CallForwarder forwarder;
         final CallServer server;
+        final CallContext context;
         final FollowerAnswers answers;
         final List<ConsumerRequest> received = new ArrayList<>();
         final List<NumberedReply> receivedReplies = new ArrayList<>();
@@ -87,7 +93,7 @@ class CallsTest {
                 timers.add(new Due(nowMillis + millis, task));
                 return () -> {};
             };
-            CallContext context = new CallContext(
+            this.context = new CallContext(
                     id,
                     this,
                     () -> leader,
@@ -143,7 +149,7 @@ class CallsTest {
         }
 
         @Override
-        public QueryReply read(String account, Query query) {
+        public QueryReply read(String account, Query query, BooleanSupplier isInterrupted) {
             return content;
         }
 
@@ -348,6 +354,58 @@ class CallsTest {
         assertThat(answeredBy()).containsExactly("a");
         b.call(ACKS);
         assertThat(a.received).endsWith(ACKS.getConsumer());
+    }
+
+    @Test
+    void shouldLeaveRoomForOtherAccountsWhenManyUsersOfOneFloodTheLeader() {
+        for (int i = 0; i < 100; i++) {
+            b.call(ACKS.toBuilder().setUser("user" + i).build());
+        }
+
+        b.call(QUERY.toBuilder().setAccount("other").setUser("bystander").build());
+
+        assertThat(answeredBy()).endsWith("OVERLOADED", "a");
+    }
+
+    @Test
+    void shouldSendTheReplyToAnAccountAheadOfTheBacklogOfAnother() {
+        a.content = QueryReply.newBuilder().addNames("x".repeat(512 << 10)).build();
+        a.isWritable = false;
+        LeaderFrame.Builder queries = LeaderFrame.newBuilder().setTerm(1);
+        for (int i = 0; i < 100; i++) {
+            queries.addRequestsBuilder().setRequest(QUERY);
+        }
+        queries.addRequestsBuilder().setNumber(7).setRequest(QUERY.toBuilder().setAccount("other"));
+        a.server.onFrame("b", queries.build());
+
+        a.isWritable = true;
+        pass(100);
+
+        assertThat(b.receivedReplies.get(1).getNumber()).isEqualTo(7);
+        assertThat(b.receivedReplies.get(1).getReply().hasRead()).isTrue();
+    }
+
+    @Test
+    void shouldAnswerAShortQueryWhileEndlessQueriesOfManyAccountsRun() {
+        CountDownLatch answered = new CountDownLatch(1);
+        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true);
+        try (ReadQueue reads = new ReadQueue(a.context, (call, isInterrupted) -> {
+            if (call.number() > 0) {
+                await().pollInterval(Duration.ofMillis(1)).until(isInterrupted::getAsBoolean);
+                throw new CancellationException();
+            }
+            answered.countDown();
+        })) {
+            for (int i = 10; i >= 0; i--) {
+                reads.add(new ReceivedCall(
+                        "a", i, QUERY.toBuilder().setAccount("A" + i).build(), 0, path));
+            }
+
+            await().pollInterval(Duration.ofMillis(50)).until(() -> {
+                pass(10);
+                return answered.getCount() == 0;
+            });
+        }
     }
 
     @Test

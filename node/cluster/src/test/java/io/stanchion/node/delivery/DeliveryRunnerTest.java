@@ -179,7 +179,11 @@ class DeliveryRunnerTest {
 
     @Test
     void shouldNotLetALongBacklogHoldUpOthers() {
-        List<MsgProto> behind = leader.subscribe("behind");
+        List<MsgProto> behind = new ArrayList<>();
+        leader.router.subscribe(Subject.of("behind"), null, Scope.CLUSTER, message -> {
+            leader.idle(LeaderFixture.MILLI / 100);
+            return behind.add(LeaderFixture.parsed(message));
+        });
         List<MsgProto> other = leader.subscribe("other");
         for (int i = 1; i <= 2_000; i++) {
             leader.store(i, "", "x".repeat(1_000));

@@ -175,7 +175,7 @@ final class JetStreamMemoryCostTest {
                 .setConsumerInfo(ConsumerQuery.newBuilder().setName(config.getName()))
                 .build();
         List<QueryReply> replies = new ArrayList<>();
-        leader.term.deliveries().whenBegun(consumers -> consumers.query(ACCOUNT, info, replies::add));
+        leader.term.deliveries().onQuery(ACCOUNT, consumers -> consumers.query(ACCOUNT, info, replies::add));
         leader.runUntil(() -> !replies.isEmpty());
         assertThat(replies.get(0).getConsumers(0).getNumPending()).isEqualTo(100);
     }

@@ -316,7 +316,7 @@ class LeaderTermTest {
     }
 
     @Test
-    void shouldLetAQuerySeeAllAppliedEntriesWhileDeliveriesHoldUpTheirEffects() {
+    void shouldLetAQuerySeeAllAppliedEntriesWhileVeryManySubscriptionsWaitForTheirTurn() {
         LeaderFixture leader = afterTheStartOfItsTerm();
         leader.subscribe("inbox");
         leader.term.submit(
@@ -324,7 +324,7 @@ class LeaderTermTest {
         leader.term.submit(List.of(deliver()));
         List<Long> seen = new ArrayList<>();
 
-        leader.term.executeAfterEffects(() -> seen.add(
+        leader.term.execute(() -> seen.add(
                 (long) leader.term.deliveries().statusAfter(9, 0).orElseThrow().total()));
         leader.run();
 

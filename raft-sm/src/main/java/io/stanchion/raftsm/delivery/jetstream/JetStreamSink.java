@@ -23,18 +23,22 @@ public interface JetStreamSink {
     /** Asks for a call of {@link JetStreamConsumers#onTimer} at a time of the log's clock. An earlier time that is set stays in force. */
     void armTimer(long member, long nanos);
 
-    /** Drops the timer, the turn and the waiting scan of a member that is gone. */
+    /** Drops the timer, the turn and the scan of a member that is gone. */
     void cancel(long member);
 
     /**
      * Runs a scan on another thread. The result arrives later on the owner's thread, unless the stream is gone.
      *
      * @param onStarted runs on the owner's thread, and says what to scan. The scan sees all changes of the stream that this thread has seen by then
+     * @param onInterrupted runs on the owner's thread if the scan has to wait again. Another call of {@code onStarted} follows
      */
-    void scan(long member, long channelId, Supplier<ScanRequest> onStarted, Consumer<ScanResult> onResult);
+    void scan(long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult);
 
-    /** Runs a task that matches messages with filters, if the thread has time for it. Returns whether it has run. */
-    boolean tryMatch(long estimatedNanos, Runnable task);
+    /** Counts the time for passing a change of a stream to a member. Returns false if the thread would fall behind the log because of this account. */
+    boolean tryFollow(String account, long estimatedNanos);
+
+    /** Runs a task that matches messages with filters, if the account has time for it. Returns whether it has run. */
+    boolean tryMatch(String account, long estimatedNanos, Runnable task);
 
     /** How far {@code first..last} can be read without the disk; {@code first - 1} if not at all. */
     long lastInMemory(long channelId, long first, long last);

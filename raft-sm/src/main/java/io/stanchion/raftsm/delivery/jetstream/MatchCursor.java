@@ -102,11 +102,7 @@ final class MatchCursor {
     }
 
     private static int nanosPerByte(SubjectFilter filter) {
-        return filter.isAll()
-                ? 1
-                : filter.patterns().stream()
-                        .mapToInt(pattern -> pattern.isLiteral() ? 1 : WILDCARD_NANOS_PER_BYTE)
-                        .sum();
+        return filter.comparisons() * (filter.isAll() || filter.isLiteral() ? 1 : WILDCARD_NANOS_PER_BYTE);
     }
 
     /** An estimate of the time that a change takes, for each of its {@link MessageSet#matchingBytes}. */
@@ -207,7 +203,7 @@ final class MatchCursor {
         }
         Scan started = new Scan();
         scan = started;
-        sink.scan(member.id(), member.channelId(), () -> begin(started), result -> {
+        sink.scan(member.id(), () -> begin(started), () -> suspend(started), result -> {
             started.result = result;
             installScan();
         });
@@ -232,6 +228,16 @@ final class MatchCursor {
                 needsVerification ? member.pending().ranges() : List.of());
         started.request = request;
         return request;
+    }
+
+    /** A scan that waits holds no memory. */
+    private void suspend(Scan interrupted) {
+        interrupted.request = null;
+        interrupted.isObsolete = false;
+        interrupted.changes.clear();
+        interrupted.changesBytes = 0;
+        charge(0);
+        follow();
     }
 
     private void charge(int extraRanges) {

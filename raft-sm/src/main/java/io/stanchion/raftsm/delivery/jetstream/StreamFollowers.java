@@ -20,6 +20,9 @@ final class StreamFollowers {
 
     private static final int NANOS_PER_CURSOR = 300;
 
+    /** After a change, the consumer of each cursor checks whether it needs a turn. */
+    private static final int SERVING_NANOS = 2_000;
+
     /** Running scans are the most work to repeat. */
     private static final Comparator<MatchCursor> SCANNING_FIRST = Comparator.comparing(cursor -> !cursor.isScanning());
 
@@ -60,10 +63,13 @@ final class StreamFollowers {
         int free = FREE_NANOS_PER_BYTE;
         for (MatchCursor cursor : byPriority) {
             int nanosPerByte = cursor.nanosPerByte();
-            if (nanosPerByte <= free) {
+            String account = cursor.member().owner().account();
+            long nanos = NANOS_PER_CURSOR + nanosPerByte * bytes;
+            boolean mayFollow = sink.tryFollow(account, SERVING_NANOS + (nanosPerByte <= free ? nanos : 0));
+            if (mayFollow && nanosPerByte <= free) {
                 free -= nanosPerByte;
                 cursor.onChange(change);
-            } else if (!sink.tryMatch(NANOS_PER_CURSOR + nanosPerByte * bytes, () -> cursor.onChange(change))) {
+            } else if (!mayFollow || !sink.tryMatch(account, nanos, () -> cursor.onChange(change))) {
                 cursors.remove(cursor);
                 cursor.onMissedChange();
             }

@@ -441,16 +441,17 @@ public final class PendingMessages {
 
     /** Marks the ranges in which {@link #settle} has left these messages. Returns how many it has left. */
     public long markIgnored(SequenceRanges done) {
-        long ignored = 0;
-        for (int i = 0; i < done.ranges() && size > 0; i++) {
+        long[] ignored = {0};
+        forEachOverlap(done, i -> {
             Range range = rangeContaining(done.first(i));
             if (range != null) {
                 drop(range);
                 put(range.withIgnoredAck());
-                ignored += done.last(i) - done.first(i) + 1;
+                ignored[0] += done.last(i) - done.first(i) + 1;
             }
-        }
-        return ignored;
+            return i + 1;
+        });
+        return ignored[0];
     }
 
     /** Removes messages that are not stored any more. Returns whether there were any. */

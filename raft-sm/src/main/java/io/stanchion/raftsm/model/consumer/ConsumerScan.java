@@ -30,6 +30,7 @@ public final class ConsumerScan {
 
     private final ScanRequest request;
     private final StreamContent content;
+    private final Work work;
     private final PendingMessages matches = new PendingMessages();
     private long scannedUntil;
     private boolean isFull;
@@ -42,14 +43,16 @@ public final class ConsumerScan {
     /** The selected messages that are not delivered yet, also those beyond {@link #selectedUntil}. */
     private long selectedCount;
 
-    private ConsumerScan(ScanRequest request, StreamContent content) {
+    private ConsumerScan(ScanRequest request, StreamContent content, Work work) {
         this.request = request;
         this.content = content;
+        this.work = work;
         scannedUntil = request.first() - 1;
     }
 
-    public static ScanResult run(ScanRequest request, StreamContent content) {
-        return new ConsumerScan(request, content).run();
+    /** @param work may {@link Work#until interrupt} the scan, but must not run out */
+    public static ScanResult run(ScanRequest request, StreamContent content, Work work) {
+        return new ConsumerScan(request, content, work).run();
     }
 
     private ScanResult run() {
@@ -62,13 +65,13 @@ public final class ConsumerScan {
         long count = selectedCount;
         if (request.isCounting()) {
             long from = Math.max(request.first(), request.selectionEnd() + 1);
-            count += from > content.last() ? 0 : content.count(request.filter(), from, Work.unlimited());
+            count += from > content.last() ? 0 : content.count(request.filter(), from, work);
         }
         long sizeMax = matches.size() + MESSAGES_MAX;
         while (!isFull && scannedUntil < content.last() && matches.size() < sizeMax) {
             int step = (int) Math.max(request.rangesMax(), matches.size()); // scattered matches fill the ranges at once
             Matches found = content.matches(
-                    request.filter(), scannedUntil + 1, content.last(), Math.min(step, MESSAGES_MAX), Work.unlimited());
+                    request.filter(), scannedUntil + 1, content.last(), Math.min(step, MESSAGES_MAX), work);
             for (int i = 0; i < found.ranges().ranges(); i++) {
                 add(found.ranges().first(i), found.ranges().last(i));
             }
@@ -105,7 +108,7 @@ public final class ConsumerScan {
         if (request.selection() == ScanRequest.Selection.LAST) {
             collect.accept(lastOfSelection(Math.max(lowest, content.first())));
         } else {
-            content.forEachLast(request.filter(), collect);
+            content.forEachLast(request.filter(), work, collect);
         }
         selected = found.toSortedArray();
         selectedUntil = found.completeUntil();
@@ -123,7 +126,7 @@ public final class ConsumerScan {
 
     /** The last match up to the end of the selection; 0 if there is none. */
     private long lastOfSelection(long lowest) {
-        long last = content.lastOf(request.filter(), Work.unlimited());
+        long last = content.lastOf(request.filter(), work);
         if (last <= request.selectionEnd()) {
             return last;
         }
@@ -141,7 +144,7 @@ public final class ConsumerScan {
     private long lastBetween(long start, long end) {
         long last = 0;
         for (long next = start; next <= end; ) {
-            Matches found = content.matches(request.filter(), next, end, STEP_MESSAGES, Work.unlimited());
+            Matches found = content.matches(request.filter(), next, end, STEP_MESSAGES, work);
             SequenceRanges ranges = found.ranges();
             last = ranges.ranges() == 0 ? last : ranges.last(ranges.ranges() - 1);
             next = found.scannedUntil() + 1;
@@ -164,7 +167,7 @@ public final class ConsumerScan {
             }
             long next = Math.max(range.first(), request.selectionEnd() + 1);
             while (next <= Math.min(range.last(), content.last())) {
-                Matches found = content.matches(request.filter(), next, range.last(), STEP_MESSAGES, Work.unlimited());
+                Matches found = content.matches(request.filter(), next, range.last(), STEP_MESSAGES, work);
                 for (int i = 0; i < found.ranges().ranges(); i++) {
                     delivered.add(
                             new Range(found.ranges().first(i), found.ranges().last(i), 0, 0, 0));
@@ -183,7 +186,7 @@ public final class ConsumerScan {
         for (Range range : request.unverified()) {
             long next = range.first();
             while (next <= Math.min(range.last(), content.last()) && gone.size() < VERIFIED_RANGES_MAX) {
-                Matches found = content.matches(SubjectFilter.ALL, next, range.last(), STEP_MESSAGES, Work.unlimited());
+                Matches found = content.matches(SubjectFilter.ALL, next, range.last(), STEP_MESSAGES, work);
                 for (int i = 0; i < found.ranges().ranges(); i++) {
                     addGone(gone, next, found.ranges().first(i) - 1);
                     next = found.ranges().last(i) + 1;

@@ -74,15 +74,15 @@ final class ChannelContent extends StreamContent {
     }
 
     @Override
-    public void forEachLast(SubjectFilter filter, LongConsumer visitor) {
-        long sequence = lastOf(filter, Work.unlimited());
+    public void forEachLast(SubjectFilter filter, Work work, LongConsumer visitor) {
+        long sequence = lastOf(filter, work);
         if (sequence != 0) {
             visitor.accept(sequence);
         }
     }
 
     @Override
-    public void forEachSubject(SubjectFilter filter, ObjLongConsumer<ByteString> visitor) {
+    public void forEachSubject(SubjectFilter filter, Work work, ObjLongConsumer<ByteString> visitor) {
         if (messages > 0 && filter.matches(subject)) {
             visitor.accept(subject, messages);
         }

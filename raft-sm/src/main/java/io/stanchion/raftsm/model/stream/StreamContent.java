@@ -12,6 +12,7 @@ import io.stanchion.raftsm.model.index.IndexSpace;
 import io.stanchion.raftsm.model.index.IndexStore;
 import io.stanchion.raftsm.model.index.IndexStore.Order;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -228,49 +229,60 @@ public sealed class StreamContent permits ChannelContent {
                 : Work.UNFINISHED;
     }
 
-    /** Passes on the last message of each subject that matches, in any order. Unbounded: only for a {@link #readView}. */
-    public void forEachLast(SubjectFilter filter, LongConsumer visitor) {
-        visitSubjects(filter, Work.unlimited(), subject -> visitor.accept(subject.last));
+    /** Passes on the last message of each subject that matches, in any order. The work must not run out. */
+    public void forEachLast(SubjectFilter filter, Work work, LongConsumer visitor) {
+        visitSubjects(filter, work, subject -> visitor.accept(subject.last));
     }
 
-    /** Passes on each subject that matches with its number of messages, in a stable order. Unbounded: only for a {@link #readView}. */
-    public void forEachSubject(SubjectFilter filter, ObjLongConsumer<ByteString> visitor) {
-        visitSubjects(filter, Work.unlimited(), subject -> visitor.accept(subject.subject, subject.messages));
+    /** Passes on each subject that matches with its number of messages, in a stable order. The work must not run out. */
+    public void forEachSubject(SubjectFilter filter, Work work, ObjLongConsumer<ByteString> visitor) {
+        visitSubjects(filter, work, subject -> visitor.accept(subject.subject, subject.messages));
     }
 
-    /** Returns false if the work ran out. */
+    /** Reads each subject once at most, however many patterns it may match. Returns false if the work ran out. */
     private boolean visitSubjects(SubjectFilter filter, Work work, Consumer<SubjectRow> visitor) {
-        List<Pattern> patterns = filter.patterns();
-        for (int i = 0; i < patterns.size(); i++) {
-            Pattern pattern = patterns.get(i);
-            List<Pattern> earlier = patterns.subList(0, i);
-            boolean isFinished = visitCandidates(pattern, work, row -> {
-                if (pattern.matches(row.subject)
-                        && (earlier.isEmpty() || earlier.stream().noneMatch(other -> other.matches(row.subject)))) {
-                    visitor.accept(row);
+        record Start(IndexKey key, boolean isLiteral) {}
+        List<Start> starts = new ArrayList<>();
+        for (Pattern pattern : filter.patterns()) {
+            starts.add(
+                    pattern.isLiteral()
+                            ? new Start(SubjectRow.key(index, space, pattern.text()), true)
+                            : new Start(SubjectRow.prefixKey(index, space, pattern.prefix()), false));
+        }
+        starts.sort(Comparator.comparing(Start::key).thenComparing(Start::isLiteral));
+        IndexKey unread = IndexKey.startOf(space.id());
+        for (Start start : starts) {
+            work.checkInterrupted();
+            if (start.key.compareTo(unread) < 0) {
+                continue;
+            }
+            if (start.isLiteral) {
+                SubjectRow subject = index.get(space, start.key, SubjectRow::new);
+                if (subject != null) {
+                    visitor.accept(subject);
                 }
-            });
-            if (!isFinished) {
+                unread = start.key.successor();
+            } else if (visitPrefix(start.key, filter, work, visitor)) {
+                unread = start.key.prefixEnd();
+            } else {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean visitCandidates(Pattern pattern, Work work, Consumer<SubjectRow> visitor) {
-        if (pattern.isLiteral()) {
-            SubjectRow subject = subject(pattern.text());
-            if (subject != null) {
-                visitor.accept(subject);
-            }
-            return true;
-        }
-        IndexKey from = SubjectRow.prefixKey(index, space, pattern.prefix());
-        IndexKey end = from.prefixEnd();
+    private boolean visitPrefix(IndexKey prefix, SubjectFilter filter, Work work, Consumer<SubjectRow> visitor) {
+        IndexKey from = prefix;
+        IndexKey end = prefix.prefixEnd();
         while (work.isLeft()) {
             List<SubjectRow> page = index.scan(space, from, end, Order.ASCENDING, SCAN_ROWS, SubjectRow::new);
             work.spend(Work.ROW + (long) Work.SCANNED_ROW * page.size());
-            page.forEach(visitor);
+            for (SubjectRow row : page) {
+                work.checkInterrupted();
+                if (filter.matches(row.subject)) {
+                    visitor.accept(row);
+                }
+            }
             if (page.size() < SCAN_ROWS) {
                 return true;
             }
@@ -349,11 +361,13 @@ public sealed class StreamContent permits ChannelContent {
 
         @Nullable
         RunDirectory from(long sequence) {
+            work.checkInterrupted();
             return runFrom(sequence);
         }
 
         @Nullable
         RunDirectory after(RunDirectory run) {
+            work.checkInterrupted();
             work.spend(Work.ROW + run.length() / Work.SCANNED_ROW);
             if (named == null) {
                 return runAfter(run.last());

@@ -1,6 +1,8 @@
 package io.stanchion.raftsm.model.stream;
 
 import com.google.protobuf.ByteString;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Limits how much one entry, or one step of a reader, does in the index, so that neither blocks apply for long. It counts rows and messages,
@@ -27,6 +29,7 @@ public final class Work {
     private static final long STEP_ROWS = 128;
 
     private long left;
+    private BooleanSupplier isInterrupted = () -> false;
 
     private Work(long left) {
         this.left = left;
@@ -45,6 +48,20 @@ public final class Work {
     /** For a reader with a read view. */
     public static Work unlimited() {
         return new Work(Long.MAX_VALUE);
+    }
+
+    /** For a reader with a read view, on a thread that others wait for. Its query throws a {@link CancellationException} when the condition holds. */
+    public static Work until(BooleanSupplier isInterrupted) {
+        Work work = unlimited();
+        work.isInterrupted = isInterrupted;
+        return work;
+    }
+
+    /** See {@link #until}. */
+    public void checkInterrupted() {
+        if (isInterrupted.getAsBoolean()) {
+            throw new CancellationException();
+        }
     }
 
     /** The cost of matching a subject with this many filters. */

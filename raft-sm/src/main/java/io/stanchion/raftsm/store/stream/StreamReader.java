@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -47,16 +48,32 @@ public final class StreamReader {
     private final Lock changing;
     private final IndexTable table;
     private final MessageReader messages;
+    private final BooleanSupplier isInterrupted;
 
     /** @param total the subjects that match the filter, on all pages */
     public record Details(StreamInfo info, long total) {}
 
     /** @param changing held while the state changes, and until the messages of an entry can be read */
     public StreamReader(MachineState state, Lock changing, IndexTable table, MessageReader messages) {
+        this(state, changing, table, messages, () -> false);
+    }
+
+    private StreamReader(
+            MachineState state,
+            Lock changing,
+            IndexTable table,
+            MessageReader messages,
+            BooleanSupplier isInterrupted) {
         this.state = state;
         this.changing = changing;
         this.table = table;
         this.messages = messages;
+        this.isInterrupted = isInterrupted;
+    }
+
+    /** A reader whose lists, details and searches for a message are {@link Work#until interrupted} by this condition. */
+    public StreamReader until(BooleanSupplier condition) {
+        return new StreamReader(state, changing, table, messages, condition);
     }
 
     /** The streams of all accounts. */
@@ -90,9 +107,7 @@ public final class StreamReader {
         List<StreamInfo> found = locked(() ->
                         state.streams().of(account).stream().map(Stream::info).toList())
                 .stream()
-                .filter(info -> subject.isEmpty()
-                        || info.getConfig().getSubjectsList().stream()
-                                .anyMatch(own -> SubjectFilter.overlap(own, subject)))
+                .filter(info -> subject.isEmpty() || hasOverlap(info, subject))
                 .toList();
         return new Listing<>(
                 found.stream()
@@ -100,6 +115,11 @@ public final class StreamReader {
                         .limit(Math.max(0, limit))
                         .toList(),
                 found.size());
+    }
+
+    private boolean hasOverlap(StreamInfo info, String pattern) {
+        Work.until(isInterrupted).checkInterrupted();
+        return info.getConfig().getSubjectsList().stream().anyMatch(own -> SubjectFilter.overlap(own, pattern));
     }
 
     /**
@@ -115,12 +135,13 @@ public final class StreamReader {
         }
         return onReadView(() -> state.streams().get(account, name), (info, content) -> {
             StreamState.Builder details = info.getState().toBuilder();
+            Work work = Work.until(isInterrupted);
             if (withDeleted) {
-                addHoles(content, details);
+                addHoles(content, work, details);
             }
             SubjectPage page = new SubjectPage(offset);
             if (!subjectsFilter.isEmpty()) {
-                content.forEachSubject(SubjectFilter.of(subjectsFilter), page::add);
+                content.forEachSubject(SubjectFilter.of(subjectsFilter), work, page::add);
             }
             page.subjects.sort(Comparator.comparing(SubjectCount::getSubject));
             details.addAllSubjects(page.subjects);
@@ -149,10 +170,11 @@ public final class StreamReader {
         }
     }
 
-    private static void addHoles(StreamContent content, StreamState.Builder details) {
+    private static void addHoles(StreamContent content, Work work, StreamState.Builder details) {
         long wanted = Math.min(DETAILS_MAX, content.holes());
         long next = content.first();
         while (details.getDeletedCount() < wanted) {
+            work.checkInterrupted();
             Matches stored = content.matches(SubjectFilter.ALL, next, content.last(), RANGE_MESSAGES, Work.step());
             SequenceRanges ranges = stored.ranges();
             for (int i = 0; i <= ranges.ranges(); i++) {
@@ -245,7 +267,7 @@ public final class StreamReader {
         while (true) {
             Long sequence = read(id, content -> search.in(content, Work.step()));
             if (sequence != null && sequence == Work.UNFINISHED) {
-                sequence = readSnapshot(id, content -> search.in(content, Work.unlimited()));
+                sequence = readSnapshot(id, content -> search.in(content, Work.until(isInterrupted)));
             }
             if (sequence == null || sequence == 0) {
                 return null;

@@ -432,7 +432,9 @@ class StreamTest {
         ScanRequest request = new ScanRequest(
                 0, SubjectFilter.of("s.a"), 1, ScanRequest.Selection.LAST, far - 1, true, 64, List.of());
 
-        assertThat(ConsumerScan.run(request, stream().content()).matches().first())
+        assertThat(ConsumerScan.run(request, stream().content(), Work.unlimited())
+                        .matches()
+                        .first())
                 .isEqualTo(2);
     }
 }

@@ -11,6 +11,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.stream.StreamContent;
+import io.stanchion.raftsm.model.stream.Work;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
@@ -39,7 +40,7 @@ final class StoredReplica implements AutoCloseable {
     /** Ascending. */
     static long[] lastPerSubject(StreamContent content, SubjectFilter filter) {
         LongStream.Builder found = LongStream.builder();
-        content.forEachLast(filter, found);
+        content.forEachLast(filter, Work.unlimited(), found);
         return found.build().sorted().toArray();
     }
 

@@ -12,6 +12,7 @@ import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamCommands.Message;
+import io.stanchion.raftsm.model.stream.Work;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
 import io.stanchion.raftsm.store.codec.CorruptMessageException;
@@ -20,8 +21,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -118,6 +121,23 @@ class StreamStorageTest extends BucketFixture {
             assertThat(lasts)
                     .containsExactly(LongStream.concat(LongStream.rangeClosed(1, 250), LongStream.rangeClosed(301, 450))
                             .toArray());
+        }
+    }
+
+    @Test
+    void shouldReadEachSubjectOnceForAThousandFiltersAndStopWhenInterrupted() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.range(0, 300), 10);
+            SubjectFilter filter = SubjectFilter.of(
+                    IntStream.range(0, 1_000).mapToObj(i -> "*.*.f" + i).toList());
+            AtomicInteger steps = new AtomicInteger();
+            Work work = Work.until(() -> steps.incrementAndGet() > 1_000 + 300);
+
+            assertThat(replica.reader().<Long>readSnapshot(replica.id(), content -> content.count(filter, 1, work)))
+                    .isZero();
+            assertThatThrownBy(() ->
+                            replica.reader().readSnapshot(replica.id(), content -> content.count(filter, 2, work)))
+                    .isInstanceOf(CancellationException.class);
         }
     }
 

@@ -10,7 +10,7 @@ import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.stan.MsgProto;
-import io.stanchion.raftsm.delivery.ExhaustedMessage;
+import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -2,6 +2,8 @@ package io.stanchion.node.delivery.jetstream;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemory;
@@ -12,6 +14,7 @@ import io.stanchion.node.delivery.PageLoader;
 import io.stanchion.node.delivery.large.LargeDeliveries;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.delivery.time.Deadlines;
+import io.stanchion.node.delivery.time.Turns;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.Advisory;
@@ -28,27 +31,25 @@ import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.raftsm.model.consumer.ConsumerScan;
 import io.stanchion.raftsm.store.codec.MessageReader;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the {@link JetStreamConsumers} with the store, the routers and the clock. The timers and turns of the members are run round-robin
- * by owner, for a limited time in each iteration; a turn sends about one page. A member has no turn while it waits for the disk, and a
+ * Connects the {@link JetStreamConsumers} with the store, the routers and the clock. The timers and turns of the members share
+ * one slice of {@link Turns}; a turn sends about one page. A member has no turn while it waits for the disk, and a
  * connection gets nothing while a large message is on its way to it. Nothing is sent unless the leader may deliver, which is asked again
  * after each read. Owned by the thread {@code leader-term}.
  */
 public final class JetStreamDeliveries implements JetStreamSink {
-    /** Turns between two timer checks. */
-    private static final int TURNS_PER_ITERATION = 16;
-
-    /** After this time, timers and turns wait for the other work of the thread. */
-    private static final long ITERATION_NANOS = 5_000_000L;
 
     private final Term term;
     private final JetStreamPorts ports;
@@ -57,7 +58,9 @@ public final class JetStreamDeliveries implements JetStreamSink {
     private final JetStreamConsumers consumers;
     private final PageLoader loader;
     private final ScanQueue scans;
-    private final MatchingBudget matching;
+    private final ExecutorService scanThreads =
+            FairExecutor.newPool(new DefaultThreadFactory("consumer-scan", true), ScanQueue.THREADS);
+    private final Map<String, MatchingBudget> matchingByAccount = new HashMap<>();
     private final LargeDeliveries large;
     private final ViewLookups views;
     private final Outbox.PageBuffer buffer = new Outbox.PageBuffer();
@@ -66,7 +69,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     private final Deadlines<Long> timers = new Deadlines<>();
 
     /** It may have steps of members that are gone. They do nothing. */
-    private final FairQueue<Owner, Step> steps = new FairQueue<>();
+    private final Turns<Step> steps;
 
     private final Set<Long> loading = new HashSet<>();
 
@@ -74,6 +77,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     private final Map<Receiver, Outbox> outboxes = new LinkedHashMap<>();
 
     private long lastOutboxId;
+    private long iteration;
 
     /** The outbox that was used last, which saves a lookup for each message. */
     private @Nullable Outbox lastOutbox;
@@ -106,8 +110,8 @@ public final class JetStreamDeliveries implements JetStreamSink {
         reader = leader.reader;
         consumers = new JetStreamConsumers(leader.dispatchers, term.number(), leader.clocks::logNanos, this);
         loader = new PageLoader(reader, leader.mailbox, this::onLoaded);
-        scans = new ScanQueue(loader.threads(), leader.mailbox);
-        matching = new MatchingBudget(leader.clocks::monotonicNanos);
+        scans = new ScanQueue(scanThreads, leader.mailbox, leader.clocks::monotonicNanos);
+        steps = new Turns<>(leader.clocks, leader.mayDeliver, this::run);
         // Each iteration flushes the outboxes, and the consumers poll a congested destination.
         large = new LargeDeliveries(reader, leader.largeMemory, loader.threads(), leader.mailbox::post, outbox -> {});
         views = new ViewLookups(
@@ -129,30 +133,23 @@ public final class JetStreamDeliveries implements JetStreamSink {
             add(new Step(member, true));
         }
         flush();
-        long start = leader.clocks.monotonicNanos();
-        int turns = 0;
-        while (!steps.isEmpty()
-                && turns < TURNS_PER_ITERATION
-                && leader.clocks.monotonicNanos() - start < ITERATION_NANOS) {
-            if (!leader.mayDeliver.getAsBoolean()) {
-                return false;
-            }
-            Step step = steps.remove();
-            if (step.isTimer) {
-                consumers.onTimer(step.member);
-            } else if (!loading.contains(step.member)) { // otherwise the end of the load schedules it again
-                consumers.serve(step.member);
-                turns++;
-            }
-            flush();
+        iteration++;
+        return steps.runSlice();
+    }
+
+    private void run(Step step) {
+        if (step.isTimer) {
+            consumers.onTimer(step.member);
+        } else if (!loading.contains(step.member)) { // otherwise the end of the load schedules it again
+            consumers.serve(step.member);
         }
-        return !steps.isEmpty();
+        flush();
     }
 
     private void add(Step step) {
         Owner owner = consumers.ownerOf(step.member);
         if (owner != null) {
-            steps.add(owner, step);
+            steps.add(owner.account(), owner, step);
         }
     }
 
@@ -169,6 +166,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
 
     public void close() {
         scans.close();
+        scanThreads.shutdown();
         loader.close();
     }
 
@@ -300,31 +298,34 @@ public final class JetStreamDeliveries implements JetStreamSink {
     }
 
     @Override
-    public void scan(long member, long channelId, Supplier<ScanRequest> onStarted, Consumer<ScanResult> onResult) {
-        scans.add(channelId, member, () -> {
-            ScanRequest request = onStarted.get();
-            return () -> runScan(request, onResult);
-        });
-    }
-
-    /** Runs on a loader thread. A failure is reported by the leader's thread, as for any message that cannot be read. */
-    private void runScan(ScanRequest request, Consumer<ScanResult> onResult) {
-        try {
-            ScanResult result =
-                    ports.streams().readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content));
-            if (result != null) {
-                leader.mailbox.post(() -> onResult.accept(result));
-            }
-        } catch (RuntimeException e) {
-            leader.mailbox.post(() -> {
-                throw e;
-            });
+    public void scan(
+            long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult) {
+        Owner owner = consumers.ownerOf(member);
+        if (owner != null) {
+            scans.add(owner, member, () -> newScan(onStarted.get(), onResult), onInterrupted);
         }
     }
 
+    private ScanQueue.Scan newScan(ScanRequest request, Consumer<ScanResult> onResult) {
+        return work -> {
+            ScanResult result = ports.streams()
+                    .readSnapshot(request.channelId(), content -> ConsumerScan.run(request, content, work));
+            return result == null ? () -> {} : () -> onResult.accept(result);
+        };
+    }
+
     @Override
-    public boolean tryMatch(long estimatedNanos, Runnable task) {
-        return matching.tryRun(estimatedNanos, task);
+    public boolean tryFollow(String account, long estimatedNanos) {
+        return matchingOf(account).tryFollow(iteration, estimatedNanos);
+    }
+
+    @Override
+    public boolean tryMatch(String account, long estimatedNanos, Runnable task) {
+        return matchingOf(account).tryRun(estimatedNanos, task);
+    }
+
+    private MatchingBudget matchingOf(String account) {
+        return matchingByAccount.computeIfAbsent(account, first -> new MatchingBudget(leader.clocks::monotonicNanos));
     }
 
     @Override
@@ -335,7 +336,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
     @Override
     public void load(long member, long channelId, long first, long last) {
         loading.add(member);
-        loader.load(member, channelId, first, last);
+        loader.load(Objects.requireNonNull(consumers.ownerOf(member)).account(), member, channelId, first, last);
     }
 
     private void onLoaded(long member) {

@@ -2,20 +2,32 @@ package io.stanchion.node.delivery.jetstream;
 
 import java.util.function.LongSupplier;
 
-/** A token bucket for the time that the leader spends on matching messages with the filters of consumers. Owned by the thread {@code leader-term}. */
+/** The time that the leader may spend on matching messages with the filters of one account. Owned by the thread {@code leader-term}. */
 final class MatchingBudget {
-    /** Matching gets one part in this many of the thread's time. */
+    /** A token bucket gives matching one part in this many of the thread's time. */
     private static final int TIME_PART = 4;
 
     private static final long BURST_NANOS = 50_000_000L;
 
+    /** Many streams with a few cheap filters each can be slower to follow than to apply, too. */
+    private static final long FOLLOWING_NANOS_MAX = 100_000_000L;
+
     private final LongSupplier clock;
     private long leftNanos = BURST_NANOS;
     private long filledNanos;
+    private long lastIteration;
+    private long followingNanos;
 
     MatchingBudget(LongSupplier clock) {
         this.clock = clock;
         filledNanos = clock.getAsLong();
+    }
+
+    /** Limits the estimated time in one iteration, which takes all entries that were applied during the one before. */
+    boolean tryFollow(long iteration, long estimatedNanos) {
+        followingNanos = (iteration == lastIteration ? followingNanos : 0) + estimatedNanos;
+        lastIteration = iteration;
+        return followingNanos <= FOLLOWING_NANOS_MAX;
     }
 
     /**

@@ -1,83 +1,129 @@
 package io.stanchion.node.delivery.jetstream;
 
+import io.stanchion.fair.FairQueue;
+import io.stanchion.fair.Slots;
 import io.stanchion.node.delivery.Mailbox;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.model.stream.Work;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs the scans of consumers on the threads {@code page-loader}. A scan may read the index of a whole stream, so scans get only half of these
- * threads. The streams take turns, and none gets all of that half. Owned by the thread {@code leader-term}.
+ * Runs the scans of consumers on the threads {@code consumer-scan}. Accounts and their users take turns. A scan may read the index of a whole
+ * stream. If it exceeds its turn, it is interrupted, and starts again in a slot for long scans. So no short scan waits for a long one. Owned by the
+ * thread {@code leader-term}.
  */
 final class ScanQueue {
-    static final int RUNNING_MAX = 4;
+    static final long TURN_NANOS = 25_000_000;
 
-    private static final int RUNNING_PER_STREAM_MAX = RUNNING_MAX - 1;
+    private static final Slots SHORT_SCANS = new Slots(4, 3, 3);
+    private static final Slots LONG_SCANS = new Slots(4, 2, 2);
+
+    static final int THREADS = SHORT_SCANS.total() + LONG_SCANS.total();
 
     private final Executor threads;
     private final Mailbox mailbox;
+    private final LongSupplier nanoTime;
+    private final FairQueue<Entry> shortScans = new FairQueue<>(SHORT_SCANS);
+    private final FairQueue<Entry> longScans = new FairQueue<>(LONG_SCANS);
 
-    /** By channel in the order of the turns, and then by member. No inner map is empty. */
-    private final Map<Long, Map<Long, Supplier<Runnable>>> waiting = new LinkedHashMap<>();
+    /** The scans that wait or run. */
+    private final Map<Long, Entry> byMember = new HashMap<>();
 
-    /** The channel of each running scan. */
-    private final List<Long> running = new ArrayList<>();
+    /** The part of a scan that runs on another thread. */
+    @FunctionalInterface
+    interface Scan {
+        /** Returns the task that passes on the result, on the owner's thread. */
+        Runnable run(Work work);
+    }
 
-    ScanQueue(Executor threads, Mailbox mailbox) {
+    private static final class Entry {
+        final Owner owner;
+        final long member;
+        final Supplier<Scan> onStarted;
+        final Runnable onInterrupted;
+        volatile boolean isCancelled;
+
+        Entry(Owner owner, long member, Supplier<Scan> onStarted, Runnable onInterrupted) {
+            this.owner = owner;
+            this.member = member;
+            this.onStarted = onStarted;
+            this.onInterrupted = onInterrupted;
+        }
+    }
+
+    ScanQueue(Executor threads, Mailbox mailbox, LongSupplier nanoTime) {
         this.threads = threads;
         this.mailbox = mailbox;
+        this.nanoTime = nanoTime;
     }
 
-    /** @param onStarted runs on the owner's thread, and returns the task for another one */
-    void add(long channelId, long member, Supplier<Runnable> onStarted) {
-        waiting.computeIfAbsent(channelId, id -> new LinkedHashMap<>()).put(member, onStarted);
-        startNext();
+    /** A member has one scan at a time. Both callbacks run on the owner's thread. */
+    void add(Owner owner, long member, Supplier<Scan> onStarted, Runnable onInterrupted) {
+        Entry entry = new Entry(owner, member, onStarted, onInterrupted);
+        byMember.put(member, entry);
+        shortScans.add(owner.account(), owner, entry);
+        start(shortScans, TURN_NANOS);
     }
 
-    /** Drops a scan that has not started yet. */
+    /** Drops or interrupts the scan of a member. */
     void cancel(long member) {
-        waiting.values().removeIf(scans -> scans.remove(member) != null && scans.isEmpty());
+        Entry entry = byMember.remove(member);
+        if (entry != null) {
+            entry.isCancelled = true;
+            shortScans.remove(entry);
+            longScans.remove(entry);
+        }
     }
 
-    /** Running scans end on their own. */
     void close() {
-        waiting.clear();
+        List.copyOf(byMember.keySet()).forEach(this::cancel);
     }
 
-    private void startNext() {
-        Long channelId = running.size() == RUNNING_MAX
-                ? null
-                : waiting.keySet().stream()
-                        .filter(id -> Collections.frequency(running, id) < RUNNING_PER_STREAM_MAX)
-                        .findFirst()
-                        .orElse(null);
-        if (channelId == null) {
-            return;
+    private void start(FairQueue<Entry> queue, long nanosMax) {
+        for (var next = queue.poll(); next != null; next = queue.poll()) {
+            var turn = next;
+            Scan scan = turn.item().onStarted.get();
+            threads.execute(() -> run(turn, scan, nanosMax));
         }
-        Map<Long, Supplier<Runnable>> scans = Objects.requireNonNull(waiting.remove(channelId));
-        Supplier<Runnable> onStarted =
-                Objects.requireNonNull(scans.remove(scans.keySet().iterator().next()));
-        if (!scans.isEmpty()) {
-            waiting.put(channelId, scans);
-        }
-        running.add(channelId);
-        Runnable task = onStarted.get();
-        threads.execute(() -> {
-            try {
-                task.run();
-            } finally {
-                mailbox.post(() -> onEnded(channelId));
+    }
+
+    /** Runs on another thread. */
+    private void run(FairQueue<Entry>.Turn turn, Scan scan, long nanosMax) {
+        Entry entry = turn.item();
+        long start = nanoTime.getAsLong();
+        Runnable outcome =
+                attempt(entry, scan, Work.until(() -> entry.isCancelled || nanoTime.getAsLong() - start > nanosMax));
+        long usedNanos = nanoTime.getAsLong() - start;
+        mailbox.post(() -> {
+            turn.end(usedNanos);
+            if (byMember.remove(entry.member, entry)) {
+                outcome.run();
             }
+            start(shortScans, TURN_NANOS);
+            start(longScans, Long.MAX_VALUE);
         });
     }
 
-    private void onEnded(Long channelId) {
-        running.remove(channelId);
-        startNext();
+    /** A failure is reported by the leader's thread, as for any message that cannot be read. */
+    private Runnable attempt(Entry entry, Scan scan, Work work) {
+        try {
+            return scan.run(work);
+        } catch (CancellationException e) {
+            return () -> {
+                entry.onInterrupted.run();
+                byMember.put(entry.member, entry);
+                longScans.add(entry.owner.account(), entry.owner, entry);
+            };
+        } catch (RuntimeException | Error e) {
+            return () -> {
+                throw e;
+            };
+        }
     }
 }

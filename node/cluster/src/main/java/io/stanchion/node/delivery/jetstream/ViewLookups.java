@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery.jetstream;
 
+import io.stanchion.fair.FairExecutor;
 import io.stanchion.node.delivery.Mailbox;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.SubjectFilter;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  */
 public final class ViewLookups {
     private final StreamReader streams;
-    private final Executor loaders;
+    private final FairExecutor loaders;
     private final Mailbox mailbox;
     private final SkippedMessages skipped;
 
@@ -37,7 +37,7 @@ public final class ViewLookups {
     /** @param nextMatch no message of the view is between the delivery and this sequence */
     private record Result(Request request, SequenceRanges matches, long nextMatch) {}
 
-    ViewLookups(StreamReader streams, Executor loaders, Mailbox mailbox, SkippedMessages skipped) {
+    ViewLookups(StreamReader streams, FairExecutor loaders, Mailbox mailbox, SkippedMessages skipped) {
         this.streams = streams;
         this.loaders = loaders;
         this.mailbox = mailbox;
@@ -61,7 +61,7 @@ public final class ViewLookups {
         waiting.put(first.subscription(), new ArrayList<>());
         SubjectFilter filter =
                 SubjectFilter.of(QualifiedName.of(first.channel()).name());
-        loaders.execute(() -> {
+        loaders.execute(first.account(), first.subscription(), () -> {
             try {
                 List<Result> results = streams.readSnapshot(
                         first.channelId(),

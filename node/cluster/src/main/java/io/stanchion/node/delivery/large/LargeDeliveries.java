@@ -1,6 +1,7 @@
 package io.stanchion.node.delivery.large;
 
 import io.netty.buffer.ByteBuf;
+import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemory.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
@@ -23,7 +24,7 @@ public final class LargeDeliveries {
             new RateLimitedLog(LoggerFactory.getLogger(LargeDeliveries.class)::error);
 
     private final MessageReader reader;
-    private final Executor loaders;
+    private final FairExecutor loaders;
     private final Executor leader;
     private final LongConsumer onIdle;
     private final LargeMessageMemory memory;
@@ -47,7 +48,11 @@ public final class LargeDeliveries {
      * @param onIdle receives a subscription that is no longer busy
      */
     public LargeDeliveries(
-            MessageReader reader, LargeMessageMemory memory, Executor loaders, Executor leader, LongConsumer onIdle) {
+            MessageReader reader,
+            LargeMessageMemory memory,
+            FairExecutor loaders,
+            Executor leader,
+            LongConsumer onIdle) {
         this.memory = memory;
         this.reader = reader;
         this.loaders = loaders;
@@ -77,7 +82,7 @@ public final class LargeDeliveries {
             receiver.skip();
             return;
         }
-        Transfer transfer = new Transfer(subscription, message, receiver);
+        Transfer transfer = new Transfer(subscription, owner, message, receiver);
         bySubscription.put(subscription, transfer);
         transfer.waiting = memory.reserve(owner, bytes, granted -> leader.execute(() -> transfer.load(granted)));
     }
@@ -93,12 +98,14 @@ public final class LargeDeliveries {
 
     private final class Transfer {
         private final long subscription;
+        private final Owner owner;
         private final LargeMessage message;
         private final Receiver receiver;
         private LargeMessageMemory.@Nullable Reservation waiting;
 
-        Transfer(long subscription, LargeMessage message, Receiver receiver) {
+        Transfer(long subscription, Owner owner, LargeMessage message, Receiver receiver) {
             this.subscription = subscription;
+            this.owner = owner;
             this.message = message;
             this.receiver = receiver;
         }
@@ -110,7 +117,7 @@ public final class LargeDeliveries {
                 leader.execute(this::end);
             });
             if (bySubscription.get(subscription) == this && receiver.isReady()) {
-                loaders.execute(() -> read(content));
+                loaders.execute(owner.account(), owner, () -> read(content));
             } else {
                 content.release();
             }

@@ -1,4 +1,4 @@
-/** The clocks of a leader, its deadlines, and its lease. */
+/** The clocks of a leader, its deadlines, its lease, and the turns of accounts. */
 @NullMarked
 package io.stanchion.node.delivery.time;
 

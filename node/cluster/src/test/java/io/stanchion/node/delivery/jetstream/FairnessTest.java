@@ -2,9 +2,7 @@ package io.stanchion.node.delivery.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,12 +14,12 @@ final class FairnessTest {
     private long nowNanos;
 
     @Test
-    void shouldLetOwnersTakeTurnsHoweverMuchEachHasQueued() {
-        FairQueue<String, String> queue = new FairQueue<>();
-        List.of("a1", "a2", "a1", "a3", "b1").forEach(item -> queue.add(item.substring(0, 1), item));
+    void shouldLimitWhatAnAccountFollowsInOneIteration() {
+        MatchingBudget budget = new MatchingBudget(() -> nowNanos);
 
-        assertThat(Stream.generate(queue::remove).limit(4)).containsExactly("a1", "b1", "a2", "a3");
-        assertThat(queue.isEmpty()).isTrue();
+        assertThat(IntStream.range(0, 1_000).filter(i -> budget.tryFollow(1, MILLIS)))
+                .hasSize(100);
+        assertThat(budget.tryFollow(2, MILLIS)).isTrue();
     }
 
     @ParameterizedTest

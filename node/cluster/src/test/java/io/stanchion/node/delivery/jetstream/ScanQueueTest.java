@@ -2,37 +2,70 @@ package io.stanchion.node.delivery.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.raftsm.budget.Owner;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ScanQueueTest {
-    private final Queue<Runnable> running = new ArrayDeque<>();
-    private final ScanQueue scans = new ScanQueue(running::add, Runnable::run);
-    private final List<Integer> started = new ArrayList<>();
+    private static final long LONG = ScanQueue.TURN_NANOS + 1;
 
-    private void add(long channelId, int member) {
-        scans.add(channelId, member, () -> {
-            started.add(member);
+    private long nowNanos;
+    private final Deque<Runnable> running = new ArrayDeque<>();
+    private final ScanQueue scans = new ScanQueue(running::add, Runnable::run, () -> nowNanos);
+    private final List<Integer> finished = new ArrayList<>();
+    private final List<Integer> interrupted = new ArrayList<>();
+
+    private void add(String account, int member, long nanos) {
+        ScanQueue.Scan scan = work -> {
+            nowNanos += nanos;
+            work.checkInterrupted();
+            finished.add(member);
             return () -> {};
-        });
+        };
+        scans.add(new Owner(account, "user" + member, 0), member, () -> scan, () -> interrupted.add(member));
+    }
+
+    /** Runs the first turn of a long scan. */
+    private void addLong(String account, int member) {
+        add(account, member, LONG);
+        running.removeLast().run();
     }
 
     @Test
-    void shouldLeaveThreadsFreeLetStreamsTakeTurnsAndDropTheScansOfDeletedConsumers() {
-        for (int member = 1; member <= 7; member++) {
-            add(1, member);
-        }
-        add(2, 8);
-        scans.cancel(6);
-        assertThat(running).hasSize(ScanQueue.RUNNING_MAX);
+    void shouldRunAShortScanWhileLongScansOfManyAccountsHaveAllTheirSlots() {
+        IntStream.range(0, 20).forEach(member -> addLong("A" + member, member));
 
+        add("A0", 20, 0);
+        running.removeLast().run();
+
+        assertThat(interrupted).hasSize(20);
+        assertThat(finished).containsExactly(20);
+    }
+
+    @Test
+    void shouldRunALongScanWhileThoseOfAnotherAccountWait() {
+        IntStream.range(0, 20).forEach(member -> addLong("A", member));
+
+        addLong("B", 20);
+        running.removeLast().run();
+
+        assertThat(finished).containsExactly(20);
+    }
+
+    @Test
+    void shouldEndTheRunningAndWaitingScansOfDeletedConsumers() {
+        IntStream.range(0, 5).forEach(member -> addLong("A", member));
+
+        scans.cancel(0);
+        scans.cancel(3);
         while (!running.isEmpty()) {
             running.remove().run();
         }
 
-        assertThat(started).containsExactly(1, 2, 3, 8, 4, 5, 7);
+        assertThat(finished).containsExactly(1, 2, 4);
     }
 }

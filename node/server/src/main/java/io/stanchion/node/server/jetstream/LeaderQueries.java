@@ -23,6 +23,7 @@ import io.stanchion.raftsm.store.stream.StreamEntry;
 import io.stanchion.raftsm.store.stream.StreamReader;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Answers the queries of gateways while this node leads: those about consumers on {@code leader-term}, the others from the store. Thread-safe. */
@@ -73,7 +74,7 @@ final class LeaderQueries implements LeaderWork {
         } else if (!query.getStepDown().getConsumer().isEmpty()) {
             return requireConsumer(account, query, onReply, readLater);
         } else if (stream.getRetention() != StreamConfig.Retention.LIMITS) {
-            return leadership.afterAcksCommitted(readLater); // they remove messages
+            return leadership.afterAcksCommitted(account, readLater); // they remove messages
         } else {
             readLater.run();
         }
@@ -95,9 +96,9 @@ final class LeaderQueries implements LeaderWork {
     }
 
     @Override
-    public QueryReply read(String account, Query query) {
+    public QueryReply read(String account, Query query, BooleanSupplier isInterrupted) {
         try {
-            return answer(account, query);
+            return answer(machine.streams().until(isInterrupted), account, query);
         } catch (RuntimeException e) {
             if (!CorruptDataException.reasonIn(e).isEmpty()) {
                 onFault.accept("a JetStream query has failed", e);
@@ -106,12 +107,12 @@ final class LeaderQueries implements LeaderWork {
         }
     }
 
-    private QueryReply answer(String account, Query query) {
+    private QueryReply answer(StreamReader reader, String account, Query query) {
         return switch (query.getQueryCase()) {
             case ACCOUNT_INFO -> accountInfo(account);
-            case STREAM_INFO -> streamInfo(account, query.getStream(), query.getStreamInfo());
-            case STREAMS -> streams(account, query.getStreams());
-            case MESSAGE -> message(account, query.getStream(), query.getMessage());
+            case STREAM_INFO -> streamInfo(reader, account, query.getStream(), query.getStreamInfo());
+            case STREAMS -> streams(reader, account, query.getStreams());
+            case MESSAGE -> message(reader, account, query.getStream(), query.getMessage());
             case STEP_DOWN -> stepDown(query.getStepDown().getPreferred());
             default -> failure(JetStreamError.UNAVAILABLE.toProto()); // a query of a later version
         };
@@ -123,17 +124,16 @@ final class LeaderQueries implements LeaderWork {
                 .build();
     }
 
-    private QueryReply streamInfo(String account, String name, StreamQuery query) {
-        StreamReader.Details details = machine.streams()
-                .details(account, name, query.getDeletedDetails(), query.getSubjectsFilter(), query.getOffset());
+    private QueryReply streamInfo(StreamReader reader, String account, String name, StreamQuery query) {
+        StreamReader.Details details =
+                reader.details(account, name, query.getDeletedDetails(), query.getSubjectsFilter(), query.getOffset());
         return details == null
                 ? failure(JetStreamError.STREAM_NOT_FOUND.toProto())
                 : withCluster(QueryReply.newBuilder().addStreams(details.info()).setTotal(details.total()));
     }
 
-    private QueryReply streams(String account, ListQuery query) {
-        Listing<StreamInfo> page =
-                machine.streams().list(account, query.getSubject(), query.getOffset(), query.getLimit());
+    private QueryReply streams(StreamReader reader, String account, ListQuery query) {
+        Listing<StreamInfo> page = reader.list(account, query.getSubject(), query.getOffset(), query.getLimit());
         QueryReply.Builder reply = QueryReply.newBuilder().setTotal(page.total());
         if (query.getNamesOnly()) {
             page.items().forEach(info -> reply.addNames(info.getConfig().getName()));
@@ -147,8 +147,8 @@ final class LeaderQueries implements LeaderWork {
         return withCluster(reply);
     }
 
-    private QueryReply message(String account, String name, MessageQuery query) {
-        StreamReader reader = machine.streams();
+    private QueryReply message(StreamReader reader, String account, String name, MessageQuery query) {
+
         StreamConfig direct = query.getDirect() ? catalog.findForDirectGet(account, name) : null;
         StreamEntry stream = reader.find(account, direct == null ? name : direct.getName());
         if (stream == null) {

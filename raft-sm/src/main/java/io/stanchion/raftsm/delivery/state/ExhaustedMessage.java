@@ -1,4 +1,4 @@
-package io.stanchion.raftsm.delivery;
+package io.stanchion.raftsm.delivery.state;
 
 /**
  * A message that a consumer has not acknowledged, although it was delivered as often as allowed.

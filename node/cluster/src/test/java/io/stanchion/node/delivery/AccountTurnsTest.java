@@ -1,0 +1,90 @@
+package io.stanchion.node.delivery;
+
+import static io.stanchion.node.delivery.LeaderFixture.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.raftsm.delivery.state.ConsumerState;
+import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.effect.Effect;
+import io.stanchion.raftsm.effect.Effect.MemberChanged;
+import io.stanchion.raftsm.effect.Effect.MessagesChanged;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The home account has 5 000 subscriptions on one channel, and {@code BILLING} has one. */
+class AccountTurnsTest {
+    private static final int CROWD = 5_000;
+
+    private final LeaderFixture leader = new LeaderFixture();
+    private final List<MsgProto> ofCrowd = leader.subscribe("inbox");
+    private final List<Long> ofBystander = new ArrayList<>();
+
+    AccountTurnsTest() {
+        leader.store(1, "", "a");
+        leader.store(2, "", "b");
+        leader.other.subscribe(
+                Subject.of("inbox"),
+                null,
+                Scope.CLUSTER,
+                message -> ofBystander.add(LeaderFixture.parsed(message).getSequence()));
+        leader.perform(new Effect.TermBegun(0, List.of()));
+        leader.perform(IntStream.rangeClosed(1, CROWD)
+                .mapToObj(id -> LeaderFixture.subscribed(id, "inbox", 0))
+                .toArray(Effect[]::new));
+        leader.perform(new MemberChanged(
+                new ConsumerState(CROWD + 1, 10, "BILLING/bills", 1, 0, "", "", 0, 100),
+                new MemberState(CROWD + 1, 2, "inbox", "ack." + (CROWD + 1), 1, 30 * SECOND, true, false)));
+    }
+
+    @Test
+    void shouldDeliverToAnAccountBeforeAnotherHasServedAllItsSubscriptions() {
+        leader.term.submit(List.of(LeaderFixture.stored(1)));
+        leader.term.submit(List.of(new MessagesChanged(10, 1, 1)));
+
+        leader.term.runOnce();
+
+        assertThat(ofBystander).containsExactly(1L);
+        assertThat(ofCrowd).hasSizeLessThan(CROWD / 10);
+        leader.run();
+        assertThat(ofCrowd).hasSize(CROWD);
+    }
+
+    @Test
+    void shouldTakeTheLastAckOfAFrameEarlyAndConfirmTheFrameOnlyAfterAllOfThem() {
+        leader.perform(LeaderFixture.stored(1), new MessagesChanged(10, 1, 2));
+        AcksFrame.Builder frame = AcksFrame.newBuilder().setNumber(7);
+        IntStream.rangeClosed(1, CROWD + 1)
+                .forEach(id -> frame.addAcksBuilder()
+                        .setAckInbox("ack." + id)
+                        .addRanges(1)
+                        .addRanges(0));
+        leader.term.acknowledge("b", frame.build());
+        leader.term.acknowledge("b", frame.build());
+
+        leader.term.runOnce();
+        assertThat(ofBystander).containsExactly(1L, 2L);
+
+        commitReports(3);
+        assertThat(leader.recorded).isEmpty();
+        leader.run();
+        commitReports(3);
+        assertThat(leader.recorded).containsExactly("b [7]");
+    }
+
+    private void commitReports(int iterations) {
+        for (int i = 0; i < iterations; i++) {
+            while (!leader.unanswered.isEmpty()) {
+                leader.unanswered.remove().accept(ReplyProto.getDefaultInstance());
+            }
+            leader.term.deliveries().reports().expedite();
+            leader.term.runOnce();
+        }
+    }
+}
