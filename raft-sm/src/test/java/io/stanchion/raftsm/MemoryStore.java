@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A store that keeps all it is given in memory, and insists on being given it properly. */
@@ -59,7 +60,7 @@ public final class MemoryStore implements RunIndex, IndexStore {
     }
 
     @Override
-    public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max) {
+    public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max, LongConsumer onDeleted) {
         NavigableMap<IndexKey, ByteString> range = index.subMap(from, true, to, false);
         return (order == Order.ASCENDING ? range : range.descendingMap())
                 .entrySet().stream()

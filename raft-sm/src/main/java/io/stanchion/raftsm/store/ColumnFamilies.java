@@ -15,7 +15,9 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.Filter;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
+import org.rocksdb.TablePropertiesCollectorFactory;
 
 /**
  * The tables and how RocksDB is to keep them. Owns the native options, which must live as long as the database.
@@ -40,6 +42,15 @@ final class ColumnFamilies implements AutoCloseable {
 
     /** One lookup in a hundred reads a block for a key that a table does not have. */
     private static final int BLOOM_BITS_PER_KEY = 10;
+
+    /**
+     * A seek steps over each tombstone, and an idle database keeps them for ever. So a table file is compacted as soon as it has this many
+     * tombstones among twice as many consecutive keys.
+     */
+    private static final int DENSE_TOMBSTONES = 16_384;
+
+    /** The first read after a range delete sorts all range deletes of the memtable, so it is flushed when it has this many. */
+    private static final int RANGE_DELETES_MAX = 10_000;
 
     private final DBOptions options;
     private final Cache blockCache;
@@ -87,7 +98,8 @@ final class ColumnFamilies implements AutoCloseable {
     private ColumnFamilyOptions add(byte[] name, long memtableBytes) {
         BlockBasedTableConfig blocks =
                 new BlockBasedTableConfig().setBlockSize(BLOCK_BYTES).setBlockCache(blockCache);
-        ColumnFamilyOptions family = new ColumnFamilyOptions()
+        ColumnFamilyOptions family = compactingTombstones()
+                .setMemtableMaxRangeDeletions(RANGE_DELETES_MAX)
                 .setWriteBufferSize(memtableBytes)
                 .setMaxWriteBufferNumber(3)
                 .setTargetFileSizeBase(32 << 20)
@@ -96,6 +108,17 @@ final class ColumnFamilies implements AutoCloseable {
                 .setTableFormatConfig(blocks);
         descriptors.add(new ColumnFamilyDescriptor(name, family));
         return family;
+    }
+
+    /** The Java API has this setting only in the options for a whole database. */
+    private static ColumnFamilyOptions compactingTombstones() {
+        try (Options whole = new Options();
+                TablePropertiesCollectorFactory collector =
+                        TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                                2L * DENSE_TOMBSTONES, DENSE_TOMBSTONES, 0)) {
+            whole.setTablePropertiesCollectorFactory(List.of(collector));
+            return new ColumnFamilyOptions(whole);
+        }
     }
 
     DBOptions options() {

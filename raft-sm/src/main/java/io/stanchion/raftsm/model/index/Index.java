@@ -28,6 +28,7 @@ public final class Index {
     private final IndexStore store;
     private final Fingerprint fingerprint;
     private final boolean isCaching;
+    private final SparseRanges sparse = new SparseRanges();
     private final RowWriter writer = new RowWriter();
 
     /** The least recently used row first. Changed rows are always here. */
@@ -84,7 +85,7 @@ public final class Index {
     public <R extends IndexRow> List<R> scan(
             IndexSpace space, IndexKey from, IndexKey to, Order order, int max, Decoder<R> decoder) {
         List<R> rows = new ArrayList<>();
-        for (Entry entry : undrained.scan(from, to, order, max)) {
+        for (Entry entry : sparse.scan(undrained, new KeyRange(from, to, order), max)) {
             R cached = cached(entry.key());
             rows.add(
                     cached != null
@@ -97,7 +98,7 @@ public final class Index {
     /** The first row of a range, which may be changed; null if there is none. */
     public <R extends IndexRow> @Nullable R first(
             IndexSpace space, IndexKey from, IndexKey to, Order order, Decoder<R> decoder) {
-        List<Entry> found = undrained.scan(from, to, order, 1);
+        List<Entry> found = sparse.scan(undrained, new KeyRange(from, to, order), 1);
         if (found.isEmpty()) {
             return null;
         }
@@ -136,6 +137,7 @@ public final class Index {
     /** Adds a row whose key does not exist. */
     public void add(IndexRow row) {
         cache.put(row.key, row);
+        sparse.onAdded(row.key);
         undrained.add(row.key);
         changed(row);
     }
@@ -152,6 +154,7 @@ public final class Index {
         row.space.digest -= row.counted;
         cache.remove(row.key);
         cacheBytes -= row.cachedBytes;
+        sparse.onRemoved(row.key);
         undrained.delete(row.key);
     }
 

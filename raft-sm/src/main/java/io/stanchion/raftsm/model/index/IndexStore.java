@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model.index;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ public interface IndexStore {
         }
 
         @Override
-        public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max) {
+        public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max, LongConsumer onDeleted) {
             return List.of();
         }
 
@@ -38,8 +39,12 @@ public interface IndexStore {
     @Nullable
     ByteString get(IndexKey key);
 
-    /** The first rows in this order, of those from {@code from} to before {@code to}. Fewer than {@code max} means that there are no more. */
-    List<Entry> scan(IndexKey from, IndexKey to, Order order, int max);
+    /**
+     * The first rows in this order, of those from {@code from} to before {@code to}. Fewer than {@code max} means that there are no more.
+     *
+     * @param onDeleted is told over how many deleted rows the scan has stepped. That differs between replicas
+     */
+    List<Entry> scan(IndexKey from, IndexKey to, Order order, int max, LongConsumer onDeleted);
 
     /**
      * The bytes that stand for a part of a name in a key: the part itself, or with encryption a keyed hash of the name up to {@code end}. So

@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Changes of the index that the store may not have written yet. Reads see them on top of the rows below. Not thread-safe. */
@@ -101,37 +103,43 @@ final class WriteBuffer implements IndexStore {
         return change == null ? below.get(key) : change.value;
     }
 
-    /** Reads the rows below page by page, and merges each page with the changes in the range of keys that it covers. */
+    /**
+     * Reads the rows below page by page, and merges each page with the changes in the range of keys that it covers. A page also ends after as
+     * many changes: they may be the result, and thousands of deleted rows may follow them.
+     */
     @Override
-    public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max) {
-        boolean isAscending = order == Order.ASCENDING;
+    public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max, LongConsumer onDeleted) {
         List<Entry> found = new ArrayList<>();
-        IndexKey low = from;
-        IndexKey high = to;
-        int pageRows = max;
-        while (low.compareTo(high) < 0 && found.size() < max) {
-            List<Entry> page = below.scan(low, high, order, pageRows);
-            IndexKey last =
-                    page.size() < pageRows ? null : page.get(pageRows - 1).key();
-            if (isAscending) {
-                IndexKey end = last == null ? high : last.successor();
-                merge(page, changes.subMap(low, true, end, false), 1, found, max);
-                low = end;
-            } else {
-                IndexKey start = last == null ? low : last;
-                merge(page, changes.subMap(start, true, high, false).descendingMap(), -1, found, max);
-                high = start;
-            }
-            pageRows = Math.min(
-                    PAGE_ROWS_MAX, 4 * pageRows); // the changes have deleted rows of this page, and maybe many more
+        KeyRange rest = new KeyRange(from, to, order);
+        for (int pageRows = max;
+                !rest.isEmpty() && found.size() < max;
+                pageRows = Math.min(PAGE_ROWS_MAX, 4 * pageRows)) {
+            KeyRange part = throughChanges(rest, pageRows);
+            List<Entry> page = below.scan(part.from(), part.to(), order, pageRows, onDeleted);
+            part = part.coveredBy(page, pageRows);
+            merge(page, part, found, max, onDeleted);
+            rest = rest.after(part);
         }
         return found;
     }
 
-    /** @param sign 1 if both inputs ascend, -1 if they descend */
-    private static void merge(List<Entry> page, Map<IndexKey, Change> changed, int sign, List<Entry> found, int max) {
+    /** The beginning of a range, with at most this many changes. */
+    private KeyRange throughChanges(KeyRange range, int count) {
+        int left = count;
+        for (IndexKey key : range.select(changes.navigableKeySet())) {
+            if (--left == 0) {
+                return range.through(key);
+            }
+        }
+        return range;
+    }
+
+    private void merge(List<Entry> page, KeyRange range, List<Entry> found, int max, LongConsumer onDeleted) {
+        NavigableMap<IndexKey, Change> changed = changes.subMap(range.from(), true, range.to(), false);
+        int sign = range.isAscending() ? 1 : -1;
         int next = 0;
-        for (Map.Entry<IndexKey, Change> change : changed.entrySet()) {
+        for (Map.Entry<IndexKey, Change> change :
+                (range.isAscending() ? changed : changed.descendingMap()).entrySet()) {
             IndexKey key = change.getKey();
             while (next < page.size() && sign * page.get(next).key().compareTo(key) <= 0) {
                 Entry stored = page.get(next++);
@@ -144,6 +152,8 @@ final class WriteBuffer implements IndexStore {
             }
             if (change.getValue().value != null) {
                 found.add(new Entry(key, change.getValue().value));
+            } else {
+                onDeleted.accept(1);
             }
         }
         found.addAll(page.subList(next, Math.min(page.size(), next + max - found.size())));

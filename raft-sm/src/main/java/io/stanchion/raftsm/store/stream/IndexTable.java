@@ -9,9 +9,12 @@ import io.stanchion.raftsm.store.codec.StorageCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -108,7 +111,7 @@ public final class IndexTable implements IndexStore {
     }
 
     @Override
-    public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max) {
+    public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max, LongConsumer onDeleted) {
         Lock open = use.get();
         try (Slice start = new Slice(from.bytes());
                 Slice end = new Slice(to.bytes());
@@ -116,8 +119,13 @@ public final class IndexTable implements IndexStore {
                         .setSnapshot(snapshot)
                         .setIterateLowerBound(start)
                         .setIterateUpperBound(end);
-                RocksIterator rows = rocks.newIterator(family, options)) {
-            return read(rows, order, max);
+                RocksIterator rows = rocks.newIterator(family, options);
+                PerfContext ofThread = rocks.getPerfContext()) {
+            rocks.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            long before = ofThread.getInternalDeleteSkippedCount();
+            List<Entry> found = read(rows, order, max);
+            onDeleted.accept(ofThread.getInternalDeleteSkippedCount() - before);
+            return found;
         } catch (RocksDBException e) {
             throw ReadFailures.unchecked("can't read the index of streams", e);
         } finally {
