@@ -22,6 +22,12 @@ public record QualifiedName(String account, String name) {
                 : new QualifiedName(text.substring(0, end), text.substring(end + 1));
     }
 
+    /** The account of a name in text form. */
+    public static String accountOf(String text) {
+        int end = text.indexOf(SEPARATOR);
+        return end < 0 ? HOME : text.substring(0, end);
+    }
+
     /**
      * The full name as text. A client can send any name, valid or not. If a client of the home account sends one with a slash, the text begins
      * with a slash, so it never names something in another account.

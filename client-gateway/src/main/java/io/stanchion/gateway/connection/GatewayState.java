@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,7 @@ public final class GatewayState {
     private final Set<BufferHolder> sockets = ConcurrentHashMap.newKeySet();
 
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
+    private volatile Predicate<String> isExempt = account -> false;
     private volatile ClientMemory allowance = ClientMemory.forRequestsDuringSaturation();
     private final GatewayMetrics metrics = new GatewayMetrics(connections::size, largeMessages);
     private final ConnectionDirectory directory = new ConnectionDirectory(connections);
@@ -196,7 +198,9 @@ public final class GatewayState {
 
     /** Resumes reading from the clients that were paused because the streaming service was saturated. */
     public void resumePublishers() {
-        allowance = ClientMemory.forRequestsDuringSaturation();
+        if (!saturated.getAsBoolean()) {
+            allowance = ClientMemory.forRequestsDuringSaturation();
+        }
         loopContexts.values().forEach(EventLoopContext::resumePublishers);
     }
 
@@ -233,8 +237,12 @@ public final class GatewayState {
         return nanoTime.getAsLong();
     }
 
-    public boolean isSaturated() {
-        return saturated.getAsBoolean();
+    boolean isSaturatedFor(Connection client) {
+        return saturated.getAsBoolean() && !isExempt.test(client.owner().account());
+    }
+
+    public void exemptFromSaturation(Predicate<String> accounts) {
+        isExempt = accounts;
     }
 
     /** What clients may still send to the saturated streaming service. Nothing is released: it is replaced when the saturation ends. */

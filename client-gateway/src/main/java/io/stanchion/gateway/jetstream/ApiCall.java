@@ -103,7 +103,7 @@ final class ApiCall {
         } else {
             body = Headers.bodyOf(request);
             AckBatch.sendAll();
-            service.resources().publishers().afterSilentPublishes(request, () -> execute(handler, this));
+            service.publishers().afterSilentPublishes(request, () -> execute(handler, this));
         }
     }
 

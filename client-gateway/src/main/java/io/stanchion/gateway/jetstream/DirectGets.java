@@ -63,7 +63,7 @@ final class DirectGets {
             Charge charge = context.newCharge(sender);
             Get get = new Get(stream, selection, request.subject(), replyTo, charge);
             AckBatch.sendAll();
-            context.resources().publishers().afterSilentPublishes(request, () -> ask(get));
+            context.publishers().afterSilentPublishes(request, () -> ask(get));
         } catch (ApiException e) {
             responses.sendStatus(replyTo, statusOf(e.error()));
         }

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.jetstream.config.ChannelAccess;
+import io.stanchion.gateway.jetstream.publish.Publishers;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.StreamLog;
@@ -30,6 +31,10 @@ public record JetStreamContext(
         Supplier<ClusterInfo> cluster,
         ExposedChannels exposed,
         JetStreamResources resources) {
+
+    Publishers publishers() {
+        return resources.publishers(account);
+    }
 
     ChannelAccess channelAccess() {
         return new ChannelAccess(router, exposed);

@@ -7,6 +7,8 @@ import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.jetstream.publish.Publishers;
 import io.stanchion.gateway.service.MessageCounters;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** What the JetStream services of all accounts on a node share: threads for JSON, memory for open requests, and slots in the log. Thread-safe. */
 public final class JetStreamResources implements AutoCloseable {
@@ -19,7 +21,7 @@ public final class JetStreamResources implements AutoCloseable {
     private final FairExecutor worker;
     private final ClientMemory memory;
     private final CommandQueue commands = new CommandQueue();
-    private final Publishers publishers = new Publishers();
+    private final Map<String, Publishers> publishers = new ConcurrentHashMap<>();
     private final MessageCounters traffic = new MessageCounters();
 
     public JetStreamResources() {
@@ -56,8 +58,9 @@ public final class JetStreamResources implements AutoCloseable {
         return commands;
     }
 
-    Publishers publishers() {
-        return publishers;
+    /** Each account has its own, because the log keeps no order between accounts. */
+    Publishers publishers(String account) {
+        return publishers.computeIfAbsent(account, first -> new Publishers());
     }
 
     @Override

@@ -54,7 +54,7 @@ public final class JetStreamService implements AutoCloseable {
                 context.log(),
                 refusals,
                 responses,
-                context.resources().publishers(),
+                context.publishers(),
                 context.resources().traffic(),
                 context.channelAccess());
     }

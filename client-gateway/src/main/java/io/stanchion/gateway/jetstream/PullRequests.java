@@ -88,7 +88,7 @@ final class PullRequests {
                 .call(call, reply -> onEnded(inbox, subject, call.getConsumer().getPull(), reply));
         AckBatch.sendAll();
         if (pull.getNoWait()) {
-            context.resources().publishers().afterSilentPublishes(request, send);
+            context.publishers().afterSilentPublishes(request, send);
         } else {
             send.run();
         }

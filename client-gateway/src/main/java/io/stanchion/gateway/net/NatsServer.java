@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -406,6 +407,11 @@ public final class NatsServer implements AutoCloseable {
     public interface Throttle {
         /** @param left the number of clients that are not being closed yet */
         void await(int left) throws InterruptedException;
+    }
+
+    /** The saturated service pauses no client of these accounts. Call {@link #resumePublishers} when there are more of them. */
+    public void exemptFromSaturation(Predicate<String> accounts) {
+        state.exemptFromSaturation(accounts);
     }
 
     /** Resumes reading from the clients that were paused because the streaming service was saturated. */

@@ -9,7 +9,8 @@ import java.util.function.Consumer;
  * The interface to the replicated log, used by this node's gateway and by the leader. Thread-safe; no call blocks.
  *
  * <p>Everything is applied exactly once, even across a leader change. The messages of a client and the start and end of its session stay in
- * order. Other commands stay in order among themselves, but may overtake messages. The end of a session never overtakes an earlier command.
+ * order. The other commands of one account and protocol stay in order among themselves, but may overtake messages. The end of a session never
+ * overtakes such a command, and nothing overtakes a command of the server itself.
  * Without a leader, work is queued instead of refused; see {@link #isSaturated()}.
  */
 public interface ReplicatedLog {
@@ -19,8 +20,8 @@ public interface ReplicatedLog {
     /**
      * Appends a command.
      *
-     * @param channel the channel that the command is about, or {@link #NO_CHANNEL}. It is a routing key; at present one Raft group has
-     *     all channels
+     * @param channel the channel that the command is about, or {@link #NO_CHANNEL}. Either is qualified with the account of the client,
+     *     because accounts take turns
      * @param onReply called once, on any thread, must not block. A command that waited too long for a leader, and was never sent to one, is
      *     answered with a refusal. A command whose outcome is unknown is never refused
      */

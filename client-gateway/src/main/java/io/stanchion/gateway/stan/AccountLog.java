@@ -24,16 +24,12 @@ import java.util.function.Consumer;
 record AccountLog(String account, ReplicatedLog log) implements ReplicatedLog {
     @Override
     public void append(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-        log.append(fullChannel(channel), inAccount(command), onReply);
+        log.append(fullName(channel), inAccount(command), onReply);
     }
 
     @Override
     public void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-        log.appendWithNextBatch(fullChannel(channel), inAccount(command), onReply);
-    }
-
-    private String fullChannel(String channel) {
-        return channel.equals(NO_CHANNEL) ? NO_CHANNEL : fullName(channel);
+        log.appendWithNextBatch(fullName(channel), inAccount(command), onReply);
     }
 
     private String fullName(String name) {

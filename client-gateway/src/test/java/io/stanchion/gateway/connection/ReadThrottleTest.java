@@ -172,4 +172,20 @@ class ReadThrottleTest {
         assertThat(served).hasSize(41);
         assertThat(gateway.sockets().iterator().next().heldBytes()).isLessThan(2 * LARGE_BYTES);
     }
+
+    @Test
+    void shouldResumeOnlyTheClientsOfAnExemptAccountWhileTheServiceIsSaturated() {
+        EmbeddedChannel ann = connect("ann");
+        write(ann, request("a", 1) + request("b", LARGE_BYTES) + request("c", LARGE_BYTES));
+
+        gateway.exemptFromSaturation("OTHER"::equals);
+        gateway.resumePublishers();
+        ann.runPendingTasks();
+        assertThat(served).containsExactly("a");
+
+        gateway.exemptFromSaturation(accounts.global().name()::equals);
+        gateway.resumePublishers();
+        ann.runPendingTasks();
+        assertThat(served).containsExactly("a", "b", "c");
+    }
 }

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.ratis;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.command.Batch;
+import io.stanchion.proto.command.BatchReply;
 import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ImportPhase;
@@ -21,6 +22,7 @@ import io.stanchion.raftsm.store.Throttle;
 import io.stanchion.raftsm.store.stream.StreamReader;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -64,6 +66,23 @@ final class Replica {
      * @param events for this node, in order
      */
     record Applied(ByteString reply, List<Effect> effects, List<ReplicaEvent> events) {}
+
+    /** Measures the commands of one entry, so that their gateway can throttle an account whose commands are slow. */
+    private static final class CommandTimer {
+        private final BatchReply.Builder times = BatchReply.newBuilder();
+        private long begunNanos = System.nanoTime();
+
+        void onApplied() {
+            long now = System.nanoTime();
+            times.addApplyMicros((int) TimeUnit.NANOSECONDS.toMicros(now - begunNanos));
+            begunNanos = now;
+        }
+
+        /** Protobuf merges concatenated messages. */
+        ByteString addTo(ByteString reply) {
+            return reply.concat(times.build().toByteString());
+        }
+    }
 
     /**
      * @param isStopping whether the node stops; then write errors are logged and not reported as faults
@@ -128,9 +147,10 @@ final class Replica {
         changing.lock();
         try {
             feed.onChanged(index);
-            BatchApplier.Result result = BatchApplier.apply(term, index, batch, state);
+            CommandTimer timer = new CommandTimer();
+            BatchApplier.Result result = BatchApplier.apply(term, index, batch, state, timer::onApplied);
             store.takeRuns(state, bytes);
-            return result;
+            return new BatchApplier.Result(timer.addTo(result.reply()), result.effects());
         } finally {
             changing.unlock();
         }

@@ -17,12 +17,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -72,9 +68,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
 
     private final ProposalQueue waiting = new ProposalQueue();
     private final Queue<Arrival> arrivals = new ConcurrentLinkedQueue<>();
-    private final AtomicLong parkedBytes = new AtomicLong();
-    private final AtomicBoolean saturated = new AtomicBoolean();
-    private final List<Runnable> reliefListeners = new CopyOnWriteArrayList<>();
+    private final ParkedWork parked;
 
     /** The thread is in a long idle wait, so even a command that can be delayed must wake it. */
     private volatile boolean isAsleep;
@@ -116,6 +110,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         this.settings = settings;
         this.submitter = submitter;
         this.nanoTime = nanoTime;
+        this.parked = new ParkedWork(settings, waiting);
         this.groupCommit = new GroupCommit(settings, waiting);
         this.completedNanos = nanoTime.getAsLong() - ATTEMPT_NANOS_MAX;
         this.thread = new CombiningExecutor(
@@ -131,12 +126,12 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
 
     @Override
     public void append(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-        enqueue(new ProposalItem.Command(command, false, nanoTime.getAsLong(), onReply));
+        enqueue(new ProposalItem.Command(channel, command, false, nanoTime.getAsLong(), onReply));
     }
 
     @Override
     public void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-        enqueue(new ProposalItem.Command(command, true, nanoTime.getAsLong(), onReply));
+        enqueue(new ProposalItem.Command(channel, command, true, nanoTime.getAsLong(), onReply));
     }
 
     @Override
@@ -179,17 +174,21 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
 
     @Override
     public boolean isSaturated() {
-        return saturated.get();
+        return parked.isSaturated();
     }
 
     @Override
     public void onSaturationEnded(Runnable listener) {
-        reliefListeners.add(listener);
+        parked.onSaturationEnded(listener);
     }
 
     /** Bytes of work that is queued or in flight. */
     public long parkedBytes() {
-        return parkedBytes.get();
+        return parked.bytes();
+    }
+
+    public ParkedWork parked() {
+        return parked;
     }
 
     /**
@@ -207,7 +206,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             item.refuse(Refusals.of(never));
             return;
         }
-        if (saturated.get() && item.isClientRequest() && settings.isOverrun(memoryBytesAfter(0), item)) {
+        if (parked.isOverrunBy(item)) {
             item.refuse(OVERLOADED);
             return;
         }
@@ -221,10 +220,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     }
 
     private void park(ProposalItem item) {
-        if (memoryBytesAfter(item.parkedBytes()) > settings.parkedBytesMax()) {
-            saturated.set(true);
-            release(0); // all work may have been done meanwhile, and no later event would release the sockets
-        }
+        parked.add(item.parkedBytes());
         waiting.add(item);
         if (item.canWait()) {
             if (isAsleep) {
@@ -266,6 +262,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         if (!moved) {
             refuseOverdue();
         }
+        parked.updateExemptions();
         return moved;
     }
 
@@ -440,7 +437,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
                 send(); // the next batch is sent while this one's publishers are answered
             }
             oldest.complete();
-            release(oldest.parkedBytes());
+            parked.release(oldest.parkedBytes());
             any = true;
         }
         if (any) {
@@ -448,16 +445,6 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             oldestAttemptNanos = completedNanos;
         }
         return any;
-    }
-
-    private void release(long bytes) {
-        if (memoryBytesAfter(-bytes) < settings.parkedBytesMax() / 2 && saturated.compareAndSet(true, false)) {
-            reliefListeners.forEach(Runnable::run);
-        }
-    }
-
-    private long memoryBytesAfter(long addedBytes) {
-        return LogSettings.memoryBytes(parkedBytes.addAndGet(addedBytes), waiting.urgent());
     }
 
     private boolean canTake() {
@@ -485,7 +472,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             Refusal.Code outage = item.isClientRequest() ? admission.publishRefusal() : Refusal.Code.NONE;
             Refusal otherwise = isLeaderWorking && item.isClientRequest() ? OVERLOADED : NO_LEADER;
             item.refuse(outage == Refusal.Code.NONE ? otherwise : Refusals.of(outage));
-            release(item.parkedBytes());
+            parked.release(item.parkedBytes());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.stanchion.node.raft;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,9 @@ final class GroupCommit {
     private final long pipelinedItems;
     private final Linger linger = new Linger();
 
-    private int unansweredBatches;
+    /** For each batch in flight, the oldest first. */
+    private final Queue<ApplyWindow.Charges> unanswered = new ArrayDeque<>();
+
     private long unansweredBytes;
 
     /** The result of {@link #worthwhileItems} when the working thread became idle. */
@@ -47,7 +51,7 @@ final class GroupCommit {
 
     /** Whether another batch should be sent now, if there is a leader. */
     boolean isDue(long now) {
-        return unansweredBatches < settings.batchesInFlightMax()
+        return unanswered.size() < settings.batchesInFlightMax()
                 && hasQueued(worthwhileItems(now))
                 && waiting.isDue(now)
                 && peek() != null;
@@ -59,7 +63,7 @@ final class GroupCommit {
 
     /** The number of queued items that are worth a batch, however few bytes they have. */
     private long worthwhileItems(long now) {
-        if (unansweredBatches > 0) {
+        if (!unanswered.isEmpty()) {
             return pipelinedItems;
         }
         return linger.remainingNanos(now) > 0 ? Math.min(pipelinedItems, linger.awaitedItems()) : 0;
@@ -68,14 +72,15 @@ final class GroupCommit {
     /** Moves queued work into a new batch, which counts as in flight from now on. Requires that a batch {@link #isDue is due}. */
     LogBatch takeBatch(long now) {
         LogBatch batch = new LogBatch();
+        ApplyWindow.Charges charges = new ApplyWindow.Charges();
         for (ProposalItem item = peek();
                 item != null && !batch.isFull(settings) && batch.hasCapacityFor(item, settings);
                 item = peek()) {
-            waiting.remove(now);
             batch.add(item);
+            charges.add(waiting.remove(now), item, batch.commands());
         }
         linger.end(batch);
-        unansweredBatches++;
+        unanswered.add(charges);
         unansweredBytes += batch.bytes();
         return batch;
     }
@@ -87,7 +92,8 @@ final class GroupCommit {
     /** The oldest batch in flight was answered. */
     void onAnswered(LogBatch batch, long now) {
         unansweredBytes -= batch.bytes();
-        if (--unansweredBatches == 0) {
+        unanswered.remove().release(batch.applyMicros());
+        if (unanswered.isEmpty()) {
             linger.begin(batch, waiting, now);
         }
     }

@@ -122,6 +122,10 @@ final class LogBatch {
         return run;
     }
 
+    int commands() {
+        return parts.size();
+    }
+
     boolean isEmpty() {
         return items == 0;
     }
@@ -263,6 +267,11 @@ final class LogBatch {
             reply = known;
             sealed = ByteString.EMPTY;
         }
+    }
+
+    /** How long each command has taken to apply; empty if that is not known. */
+    List<Integer> applyMicros() {
+        return reply == null ? List.of() : reply.getApplyMicrosList();
     }
 
     /** Passes each part its reply. */

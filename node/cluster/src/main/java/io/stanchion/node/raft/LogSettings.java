@@ -27,7 +27,7 @@ public record LogSettings(
     public static final LogSettings DEFAULTS = new LogSettings(512 << 10, 1_000, 3, 16 << 10, 32L << 20, 25_000, false);
 
     /** The heap that a queued item takes besides its bytes: its objects, and the subject of its reply. */
-    private static final int ITEM_BYTES = 512;
+    static final int ITEM_BYTES = 512;
 
     /** This many items are normal, and take too little heap to count. */
     private static final int USUAL_ITEMS = 1_000;
@@ -54,6 +54,11 @@ public record LogSettings(
     boolean isOverrun(long memoryBytes, ProposalItem request) {
         int eighths = request instanceof ProposalItem.Command ? 8 : request.isLarge() ? 6 : 7;
         return memoryBytes + request.bytes() - OVERRUN_BYTES_MAX / 8 * eighths > parkedBytesMax;
+    }
+
+    /** Up to this much memory, a saturated log pauses only the accounts that fill it. */
+    long exemptingBytesMax() {
+        return parkedBytesMax + OVERRUN_BYTES_MAX / 2;
     }
 
     /** The bytes in flight at which large messages wait. Only messages that are larger than a batch can reach this limit. */

@@ -6,6 +6,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.service.LoggedMessage;
+import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -48,6 +50,10 @@ sealed interface ProposalItem {
     /** The client whose messages stay in order with this item, see {@link ProposalQueue}; null for commands that need not wait for messages. */
     @Nullable
     String publisher();
+
+    /** The account that has caused this work; null for the server and its administrators. */
+    @Nullable
+    String account();
 
     /** Why the store can never hold the result; NONE if it can. */
     Refusal.Code refusalBy(Admission admission);
@@ -94,6 +100,11 @@ sealed interface ProposalItem {
         }
 
         @Override
+        public String account() {
+            return QualifiedName.accountOf(publication.channel());
+        }
+
+        @Override
         public String publisher() {
             return publication.publisher();
         }
@@ -135,6 +146,11 @@ sealed interface ProposalItem {
         }
 
         @Override
+        public String account() {
+            return QualifiedName.accountOf(publication.channel());
+        }
+
+        @Override
         public String publisher() {
             return publication.publisher();
         }
@@ -154,10 +170,42 @@ sealed interface ProposalItem {
         }
     }
 
-    record Command(CommandProto proto, int bytes, boolean canWait, long queuedNanos, Consumer<ReplyProto> onReply)
+    /** @param channel see {@link ReplicatedLog#append} */
+    record Command(
+            String channel,
+            CommandProto proto,
+            int bytes,
+            boolean canWait,
+            long queuedNanos,
+            Consumer<ReplyProto> onReply)
             implements ProposalItem {
-        Command(CommandProto proto, boolean canWait, long queuedNanos, Consumer<ReplyProto> onReply) {
-            this(proto, proto.getSerializedSize() + 16, canWait, queuedNanos, onReply);
+        Command(String channel, CommandProto proto, boolean canWait, long queuedNanos, Consumer<ReplyProto> onReply) {
+            this(channel, proto, proto.getSerializedSize() + 16, canWait, queuedNanos, onReply);
+        }
+
+        @Override
+        public @Nullable String account() {
+            return switch (proto.getCommandCase()) {
+                case OPEN_SESSION ->
+                    QualifiedName.accountOf(proto.getOpenSession().getClientId());
+                case CLOSE_SESSION ->
+                    QualifiedName.accountOf(proto.getCloseSession().getClientId());
+                case HEARTBEAT -> QualifiedName.accountOf(proto.getHeartbeat().getClientId());
+                case EXPIRE_CHANNEL ->
+                    QualifiedName.accountOf(proto.getExpireChannel().getChannel());
+                case PING_SESSION, SUBSCRIBE, START_DELIVERY, ACK, CLOSE_SUBSCRIPTION ->
+                    QualifiedName.accountOf(channel);
+                case STREAM -> proto.getStream().getAccount();
+                case PUT_CONSUMER -> proto.getPutConsumer().getAccount();
+                case DELETE_CONSUMER -> proto.getDeleteConsumer().getAccount();
+                case CHUNK -> channel.equals(ReplicatedLog.NO_CHANNEL) ? null : QualifiedName.accountOf(channel);
+                default -> null;
+            };
+        }
+
+        /** Only mirrors and sources propose the chunks of an account as commands. */
+        boolean isOfJetStream() {
+            return proto.hasStream() || proto.hasPutConsumer() || proto.hasDeleteConsumer() || proto.hasChunk();
         }
 
         @Override

@@ -2,33 +2,30 @@ package io.stanchion.node.raft;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Work that is not in a batch yet. Any thread may add; only the thread that builds the batches removes.
  *
- * <p>Publishers are served round-robin. A client that sends few messages does not wait behind the thousands of another client. The messages
- * of each client stay in their order, with the start and end of its session among them. All other commands have their own flow, which has
- * priority: deliveries depend on some of them, and clients that wait for an answer give up after two seconds.
- *
- * <p>A round of publishers with large messages can take seconds. So a flow whose next item is {@link ProposalItem#isLarge large} waits in a
- * second lane. After each large message, the first lane may send as many bytes.
+ * <p>Each account has two shares: one for the commands of JetStream, and one for its messages and the commands of NATS Streaming. So a long
+ * purge does not hold up the publishers of its own account. The shares take turns by bytes (deficit round-robin), and a share is passed over while
+ * its {@link ApplyWindow} is full. Within a share, the clients take turns, see {@link ClientFlows}. The server's own commands precede all
+ * shares: they are few, and deliveries depend on them.
  */
 final class ProposalQueue {
     /** Items that can wait are sent after this time at the latest. Most of them travel earlier, with the next publish. */
     static final long DELAY_NANOS = 10_000_000L;
 
-    /** Small enough for several publishers in each batch, and large enough that their messages need few names there. */
-    private static final int QUANTUM_ITEMS = 64;
-
     private static final int QUANTUM_BYTES = 32 << 10;
-
-    /** Clients with the same hash share a flow. With more flows, fewer clients do; a client ID on a message may be false, so their number is fixed. */
-    private static final int FLOW_BITS = 14;
 
     private final MpscUnboundedArrayQueue<ProposalItem> arrived = new MpscUnboundedArrayQueue<>(1024);
 
@@ -39,57 +36,25 @@ final class ProposalQueue {
     private final int hashFactor;
 
     // Owned by the consuming thread
-    private final Flow commands = new Flow(0, Integer.MAX_VALUE);
-    private final @Nullable Flow[] publishers = new Flow[1 << FLOW_BITS];
+    private final Share ofServer;
+    private final Map<String, Share> messageShares = new HashMap<>();
+    private final Map<String, Share> jetStreamShares = new HashMap<>();
 
-    /** The flows whose next item is small, in round-robin order. */
-    private final Deque<Flow> smallLane = new ArrayDeque<>();
+    /** The shares of accounts that have items, in round-robin order. */
+    private final Deque<Share> turns = new ArrayDeque<>();
 
-    /** The flows whose next item is large, in round-robin order. */
-    private final Deque<Flow> largeLane = new ArrayDeque<>();
+    /** The share of the item that {@link #peek} has returned. */
+    private Share peeked;
 
-    /** The bytes that may be sent before the next large item. As in deficit round-robin, a lane that becomes empty loses the rest. */
-    private long smallLaneCredit;
+    private final class Share {
+        private final String account;
+        private final ApplyWindow window = new ApplyWindow();
+        private ClientFlows flows = new ClientFlows(hashFactor);
+        private long creditBytes = QUANTUM_BYTES;
+        private long memoryBytes;
 
-    /** The lane of the item that {@link #peek} has returned. */
-    private Deque<Flow> peekedLane = smallLane;
-
-    /** Items that stay in their order. */
-    private static final class Flow {
-        private final Deque<ProposalItem> items = new ArrayDeque<>();
-        private final int index;
-        private final int quantumBytesMax;
-        private int quantumItems;
-        private int quantumBytes;
-
-        Flow(int index, int quantumBytes) {
-            this.index = index;
-            this.quantumBytesMax = quantumBytes;
-        }
-
-        ProposalItem first() {
-            return items.element();
-        }
-
-        ProposalItem take() {
-            ProposalItem item = items.remove();
-            quantumItems++;
-            quantumBytes += item.bytes();
-            return item;
-        }
-
-        /**
-         * Whether this flow has used its quantum. The quantum is larger if the items have waited for seconds. So a client with much more in
-         * the queue than others waits longer than they do, but not until its messages are refused.
-         */
-        boolean isQuantumUsed(long now) {
-            long share = 1 + Math.max(0, TimeUnit.NANOSECONDS.toSeconds(now - first().queuedNanos()));
-            return quantumItems >= share * QUANTUM_ITEMS || quantumBytes >= share * quantumBytesMax;
-        }
-
-        void resetQuantum() {
-            quantumItems = 0;
-            quantumBytes = 0;
+        Share(String account) {
+            this.account = account;
         }
     }
 
@@ -100,6 +65,8 @@ final class ProposalQueue {
     /** @param hashFactor an odd number; it decides which clients share a flow */
     ProposalQueue(int hashFactor) {
         this.hashFactor = hashFactor;
+        ofServer = new Share("");
+        peeked = ofServer;
     }
 
     /** Any thread. */
@@ -122,13 +89,27 @@ final class ProposalQueue {
     }
 
     boolean isEmpty() {
-        return smallLane.isEmpty() && largeLane.isEmpty() && arrived.isEmpty();
+        return turns.isEmpty() && ofServer.flows.isEmpty() && arrived.isEmpty();
     }
 
     /** Whether items of this client are queued, or of a client that shares its flow. */
     boolean hasItemsOf(String publisher) {
         sort();
-        return publishers[indexOf(publisher)] != null;
+        for (Share share : turns) {
+            if (share.flows.hasItemsOf(publisher)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The accounts with a share whose items take more memory than this. */
+    Set<String> accountsAbove(long memoryBytes) {
+        sort();
+        return turns.stream()
+                .filter(share -> share.memoryBytes > memoryBytes)
+                .map(share -> share.account)
+                .collect(Collectors.toSet());
     }
 
     /** Whether to make a batch now, because an item is urgent or has waited for {@link #DELAY_NANOS}. */
@@ -140,143 +121,98 @@ final class ProposalQueue {
         return next != null && now - next.queuedNanos() >= DELAY_NANOS;
     }
 
-    /** The next item, without removing it; null if there is none. */
+    /** The next item, without removing it; null if none may be sent now. */
     @Nullable
     ProposalItem peek() {
-        sort();
-        boolean isLargeNext = !largeLane.isEmpty() && (smallLane.isEmpty() || smallLaneCredit <= 0);
-        return peek(isLargeNext ? largeLane : smallLane);
+        return peek(ClientFlows::peek);
     }
 
-    /** As {@link #peek()}, but passes over the flows whose next item is large. */
+    private @Nullable ProposalItem peek(Function<ClientFlows, @Nullable ProposalItem> next) {
+        sort();
+        if (!ofServer.flows.isEmpty()) {
+            peeked = ofServer;
+            return ofServer.flows.peek();
+        }
+        int passed = 0;
+        while (passed < turns.size()) {
+            peeked = turns.element();
+            ProposalItem item = peeked.window.isFull() ? null : next.apply(peeked.flows);
+            if (item == null) {
+                passed++;
+            } else if (peeked.creditBytes > 0) {
+                return item;
+            } else {
+                peeked.creditBytes += QUANTUM_BYTES;
+                passed = 0;
+            }
+            turns.add(turns.remove());
+        }
+        return null;
+    }
+
+    /** As {@link #peek()}, but passes over the clients whose next item is large. */
     @Nullable
     ProposalItem peekSmall() {
-        sort();
-        return peek(smallLane);
+        return peek(ClientFlows::peekSmall);
     }
 
-    private @Nullable ProposalItem peek(Deque<Flow> lane) {
-        peekedLane = lane;
-        Flow next = lane.peek();
-        if (next == null) {
-            return null;
-        }
-        if (next != commands && isBehindCommands(next.first())) {
-            smallLane.remove(commands);
-            smallLane.addFirst(commands);
-            next = commands;
-        }
-        return next.first();
-    }
-
-    /** The last acks of a session must come before its end. */
-    private boolean isBehindCommands(ProposalItem item) {
-        return item instanceof ProposalItem.Command
-                && !commands.items.isEmpty()
-                && commands.first().queuedNanos() - item.queuedNanos() <= 0;
-    }
-
-    /** Takes the item that {@link #peek} has returned. */
-    void remove(long now) {
-        Flow flow = peekedLane.remove();
-        ProposalItem item = take(flow);
-        if (flow.items.isEmpty()) {
-            end(flow);
-        } else if (laneOf(flow.first()) != peekedLane || flow.isQuantumUsed(now)) {
-            flow.resetQuantum();
-            laneOf(flow.first()).addLast(flow);
-        } else {
-            peekedLane.addFirst(flow);
-        }
-        if (item.isLarge()) {
-            smallLaneCredit = item.bytes();
-        } else {
-            smallLaneCredit = smallLane.isEmpty() ? 0 : smallLaneCredit - item.bytes();
-        }
-    }
-
-    private Deque<Flow> laneOf(ProposalItem next) {
-        return next.isLarge() ? largeLane : smallLane;
-    }
-
-    /** Removes an empty flow. A publisher's flow is discarded, because its queue would retain its peak capacity. */
-    private void end(Flow flow) {
-        flow.resetQuantum();
-        if (flow != commands) {
-            publishers[flow.index] = null;
-        }
-    }
-
-    private ProposalItem take(Flow flow) {
-        ProposalItem item = flow.take();
-        bytes.addAndGet(-item.bytes());
-        if (!item.canWait()) {
-            urgent.decrementAndGet();
-        }
-        return item;
-    }
-
-    private void sort() {
-        for (ProposalItem item = arrived.poll(); item != null; item = arrived.poll()) {
-            Flow flow = flowOf(item.publisher());
-            if (flow.items.isEmpty()) {
-                if (flow == commands) {
-                    smallLane.addFirst(flow);
-                } else {
-                    laneOf(item).addLast(flow);
-                }
-            }
-            flow.items.add(item);
-        }
-    }
-
-    private Flow flowOf(@Nullable String publisher) {
-        if (publisher == null) {
-            return commands;
-        }
-        int index = indexOf(publisher);
-        Flow flow = publishers[index];
-        if (flow == null) {
-            flow = new Flow(index, QUANTUM_BYTES);
-            publishers[index] = flow;
-        }
-        return flow;
-    }
-
-    private int indexOf(String publisher) {
-        return (publisher.hashCode() * hashFactor) >>> (Integer.SIZE - FLOW_BITS);
+    /** Takes the item that {@link #peek} has returned. Returns the window that it must be charged to. */
+    ApplyWindow remove(long now) {
+        ProposalItem item = peeked.flows.remove(now);
+        peeked.creditBytes -= item.bytes();
+        onTaken(peeked, item);
+        return peeked.window;
     }
 
     /** Takes an item that has waited this long; null if there is none. */
     @Nullable
     ProposalItem takeOlderThan(long nanos, long now) {
         sort();
-        ProposalItem small = takeOlderThan(smallLane, nanos, now);
-        return small != null ? small : takeOlderThan(largeLane, nanos, now);
-    }
-
-    private @Nullable ProposalItem takeOlderThan(Deque<Flow> lane, long nanos, long now) {
-        Flow overdue = flowOlderThan(lane, nanos, now);
-        if (overdue == null) {
-            return null;
-        }
-        ProposalItem item = take(overdue);
-        if (overdue.items.isEmpty()) {
-            lane.remove(overdue);
-            end(overdue);
-        } else if (laneOf(overdue.first()) != lane) {
-            lane.remove(overdue);
-            laneOf(overdue.first()).addLast(overdue);
+        ProposalItem item = takeOlderThan(ofServer, nanos, now);
+        for (Iterator<Share> shares = turns.iterator(); item == null && shares.hasNext(); ) {
+            item = takeOlderThan(shares.next(), nanos, now);
         }
         return item;
     }
 
-    private static @Nullable Flow flowOlderThan(Deque<Flow> lane, long nanos, long now) {
-        for (Flow flow : lane) {
-            if (now - flow.first().queuedNanos() >= nanos) {
-                return flow;
-            }
+    private @Nullable ProposalItem takeOlderThan(Share share, long nanos, long now) {
+        ProposalItem item = share.flows.takeOlderThan(nanos, now);
+        if (item != null) {
+            onTaken(share, item);
         }
-        return null;
+        return item;
+    }
+
+    private void onTaken(Share share, ProposalItem item) {
+        bytes.addAndGet(-item.bytes());
+        if (!item.canWait()) {
+            urgent.decrementAndGet();
+        }
+        share.memoryBytes -= item.parkedBytes() + LogSettings.ITEM_BYTES;
+        if (share.flows.isEmpty()) {
+            turns.remove(share);
+            share.creditBytes = QUANTUM_BYTES;
+            share.flows = new ClientFlows(hashFactor); // its collections would retain their peak capacity
+        }
+    }
+
+    private void sort() {
+        for (ProposalItem item = arrived.poll(); item != null; item = arrived.poll()) {
+            Share share = shareOf(item);
+            if (share != ofServer && share.flows.isEmpty()) {
+                turns.add(share);
+            }
+            share.flows.add(item);
+            share.memoryBytes += item.parkedBytes() + LogSettings.ITEM_BYTES;
+        }
+    }
+
+    private Share shareOf(ProposalItem item) {
+        String account = item.account();
+        if (account == null) {
+            return ofServer;
+        }
+        boolean isOfJetStream = item instanceof ProposalItem.Command command && command.isOfJetStream();
+        return (isOfJetStream ? jetStreamShares : messageShares).computeIfAbsent(account, Share::new);
     }
 }

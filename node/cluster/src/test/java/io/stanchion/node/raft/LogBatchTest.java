@@ -76,7 +76,7 @@ class LogBatchTest {
     @Test
     void shouldWriteWhatTheGeneratedClassesWouldWrite() throws Exception {
         publish("orders", "me", "a".repeat(200));
-        batch.add(new ProposalItem.Command(Commands.closeSession("me"), false, 0, reply -> {}));
+        batch.add(new ProposalItem.Command("", Commands.closeSession("me"), false, 0, reply -> {}));
         publish("invoices", "you", "b".repeat(20_000));
 
         Batch sealed = sealed();
@@ -102,7 +102,7 @@ class LogBatchTest {
     @Test
     void shouldNotLetAPublishOvertakeACommand() throws Exception {
         publish("orders", "me", "before");
-        batch.add(new ProposalItem.Command(Commands.closeSession("me"), false, 0, reply -> {}));
+        batch.add(new ProposalItem.Command("", Commands.closeSession("me"), false, 0, reply -> {}));
         publish("orders", "me", "behind");
 
         assertThat(described()).containsExactly("orders: before", "CLOSE_SESSION", "orders: behind");
@@ -144,7 +144,7 @@ class LogBatchTest {
         TestPublication keptToo = publish("orders", "me", "c");
         TestPublication elsewhere = publish("invoices", "me", "d");
         List<ReplyProto> replies = new ArrayList<>();
-        batch.add(new ProposalItem.Command(Commands.openSession("me"), false, 0, replies::add));
+        batch.add(new ProposalItem.Command("", Commands.openSession("me"), false, 0, replies::add));
         sealed();
         ReplyProto opened = ReplyProto.newBuilder()
                 .setRefusal(Refusals.of(Refusal.Code.CLIENT_ID_REGISTERED))

@@ -23,7 +23,7 @@ class ProposalQueueTest {
         CommandProto command = CommandProto.newBuilder()
                 .setSubscribe(SubscribeProto.newBuilder().setClientId("bulk"))
                 .build();
-        return new ProposalItem.Command(command, false, queuedNanos, reply -> {});
+        return new ProposalItem.Command("", command, false, queuedNanos, reply -> {});
     }
 
     private ProposalItem publish(String client, long queuedNanos) {
@@ -38,7 +38,7 @@ class ProposalQueueTest {
     }
 
     private ProposalItem command(CommandProto command) {
-        ProposalItem item = new ProposalItem.Command(command, false, 0, reply -> {});
+        ProposalItem item = new ProposalItem.Command("", command, false, 0, reply -> {});
         queue.add(item);
         return item;
     }
@@ -152,7 +152,7 @@ class ProposalQueueTest {
         }
         ProposalItem item = kind == 4
                 ? subscribe(now)
-                : new ProposalItem.Command(Commands.closeSession(client), false, now, reply -> {});
+                : new ProposalItem.Command("", Commands.closeSession(client), false, now, reply -> {});
         queue.add(item);
         return item;
     }
@@ -236,7 +236,7 @@ class ProposalQueueTest {
 
     @Test
     void shouldLetAnItemThatCanWaitDoSoForItsDelayOnly() {
-        queue.add(new ProposalItem.Command(CommandProto.getDefaultInstance(), true, SECOND, reply -> {}));
+        queue.add(new ProposalItem.Command("", CommandProto.getDefaultInstance(), true, SECOND, reply -> {}));
         assertThat(queue.isDue(SECOND + ProposalQueue.DELAY_NANOS - 1)).isFalse();
         assertThat(queue.isDue(SECOND + ProposalQueue.DELAY_NANOS)).isTrue();
         publish("me", SECOND);

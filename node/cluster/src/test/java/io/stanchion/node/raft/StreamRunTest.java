@@ -139,7 +139,7 @@ class StreamRunTest {
         Published ofLink = new Published("S", "c");
         ofLink.linkEpoch = 7;
         add(new Published("S", "a"));
-        batch.add(new ProposalItem.Command(CommandProto.getDefaultInstance(), false, 0, reply -> {}));
+        batch.add(new ProposalItem.Command("", CommandProto.getDefaultInstance(), false, 0, reply -> {}));
         add(new Published("S", "b"), ofLink, new Published("S", "d"));
 
         assertThat(sealed()).extracting(CommandProto::getLinkEpoch).containsExactly(0L, 0L, 0L, 7L, 0L);

@@ -37,6 +37,7 @@ import io.stanchion.node.delivery.acks.AckForwarder;
 import io.stanchion.node.delivery.deadletter.DeadLetterRules;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.raft.ParkedWork;
 import io.stanchion.node.raft.Voters;
 import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.server.external.ClientAccess;
@@ -192,8 +193,16 @@ final class ClientServices {
         this.adminParts = new AdminParts(config, replica, leadership, paths, jetStream);
         reports.register(role);
         replica.log().onSaturationEnded(gateway::resumePublishers);
+        exemptLightAccounts(replica.log().parked(), config.accounts().streaming());
         links.onClientAddresses(gateway::advertise);
         keepPublishOrder(links);
+    }
+
+    /** In the log, the channels of the home account have no account name, and its streams have one. */
+    private void exemptLightAccounts(ParkedWork parked, String home) {
+        gateway.exemptFromSaturation(
+                account -> parked.isExempt(account) && (!account.equals(home) || parked.isExempt(QualifiedName.HOME)));
+        parked.onExempted(gateway::resumePublishers);
     }
 
     private void keepPublishOrder(ClusterLinks links) {

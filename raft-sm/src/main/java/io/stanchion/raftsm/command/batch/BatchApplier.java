@@ -28,6 +28,11 @@ public final class BatchApplier {
      *     stop
      */
     public static Result apply(long term, long index, Batch batch, MachineState state) {
+        return apply(term, index, batch, state, () -> {});
+    }
+
+    /** @param afterCommand lets the caller measure the time of each command */
+    public static Result apply(long term, long index, Batch batch, MachineState state, Runnable afterCommand) {
         ApplyContext context = new ApplyContext(term, index, state.advanceClock(term, batch.getTimeNanos()));
         ProducerState gateway = state.producerState(batch.getGateway());
         long incarnation = batch.getIncarnation();
@@ -36,7 +41,7 @@ public final class BatchApplier {
         }
         long expected = gateway.expectedNumber(incarnation);
         if (batch.getNumber() == expected) {
-            Result result = applyCommands(context, batch, state);
+            Result result = applyCommands(context, batch, state, afterCommand);
             gateway.applied(incarnation, expected, result.reply);
             return result;
         }
@@ -50,7 +55,7 @@ public final class BatchApplier {
         return new Result(reply.build().toByteString(), List.of());
     }
 
-    private static Result applyCommands(ApplyContext context, Batch batch, MachineState state) {
+    private static Result applyCommands(ApplyContext context, Batch batch, MachineState state, Runnable afterCommand) {
         BatchReply.Builder replies = BatchReply.newBuilder();
         List<Effect> effects = new ArrayList<>();
         for (CommandProto proto : batch.getCommandsList()) {
@@ -62,6 +67,7 @@ public final class BatchApplier {
             }
             replies.addReplies(outcome.reply());
             effects.addAll(outcome.effects());
+            afterCommand.run();
         }
         return new Result(replies.build().toByteString(), effects);
     }

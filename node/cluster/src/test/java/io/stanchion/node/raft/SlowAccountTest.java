@@ -1,0 +1,135 @@
+package io.stanchion.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.proto.Records;
+import io.stanchion.proto.command.BatchReply;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.TickProto;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.StreamCommand;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The account {@code EVE} sends work that takes long to apply. */
+class SlowAccountTest extends LogFixture {
+    @BeforeEach
+    void useLargeBatches() {
+        log = newLog(new LogSettings(512 << 10, 1_000, 3, 0, 4 << 20, 25_000, false));
+    }
+
+    private void publishIn(String account, int count) {
+        for (int i = 0; i < count; i++) {
+            log.publish(new TestPublication(account + "/orders", account + "/client" + i, "x"));
+        }
+    }
+
+    private static int messagesOf(CommandProto command) {
+        return Records.count(command.getAppend().getRecords());
+    }
+
+    private int inFlightOf(String account) {
+        turn();
+        return leader.open().stream()
+                .flatMap(attempt -> attempt.batch.getCommandsList().stream())
+                .filter(command -> command.getAppend().getChannel().startsWith(account))
+                .mapToInt(SlowAccountTest::messagesOf)
+                .sum();
+    }
+
+    private void answerAll(int messageMicrosOfEve) {
+        turn();
+        for (ManualBatchSubmitter.Attempt attempt : leader.open()) {
+            BatchReply.Builder reply = attempt.apply().toBuilder();
+            for (CommandProto command : attempt.batch.getCommandsList()) {
+                reply.addApplyMicros(messagesOf(command)
+                        * (command.getAppend().getChannel().startsWith("EVE") ? messageMicrosOfEve : 5));
+            }
+            attempt.answer(reply.build());
+        }
+        turn();
+    }
+
+    @Test
+    void shouldThrottleOnlyTheAccountWhoseMessagesWereSlow() {
+        publishIn("ANN", 10);
+        publishIn("EVE", 10);
+        answerAll(30_000);
+
+        publishIn("EVE", 5_000);
+        publishIn("ANN", 5_000);
+
+        assertThat(inFlightOf("EVE")).isEqualTo(2);
+        assertThat(inFlightOf("ANN")).isEqualTo(2_998);
+    }
+
+    @Test
+    void shouldRecoverFromOneSlowMeasurementWithinTenRoundTrips() {
+        publishIn("EVE", 1);
+        answerAll(1_000_000);
+        publishIn("EVE", 15_000);
+        assertThat(inFlightOf("EVE")).isOne();
+
+        for (int i = 0; i < 10; i++) {
+            answerAll(5);
+        }
+
+        assertThat(inFlightOf("EVE")).isEqualTo(3_000);
+    }
+
+    @Test
+    void shouldHoldBackABurstOfLargeConfigurationsBeforeAnyIsMeasured() {
+        StreamCommand create = StreamCommand.newBuilder()
+                .setAccount("EVE")
+                .setName("S")
+                .setCreate(StreamConfig.newBuilder().setName("S").addSubjects("x".repeat(10_000)))
+                .build();
+        for (int i = 0; i < 16; i++) {
+            log.append("", CommandProto.newBuilder().setStream(create).build(), reply -> {});
+        }
+        publishIn("EVE", 1);
+        log.append(
+                "",
+                CommandProto.newBuilder()
+                        .setTick(TickProto.getDefaultInstance())
+                        .build(),
+                reply -> {});
+        turn();
+
+        assertThat(leader.attempts).hasSize(1);
+        assertThat(leader.last().batch.getCommandsList())
+                .extracting(CommandProto::getCommandCase)
+                .containsExactly(
+                        CommandProto.CommandCase.TICK,
+                        CommandProto.CommandCase.STREAM,
+                        CommandProto.CommandCase.APPEND);
+    }
+
+    @Test
+    void shouldNotLetAnAccountWaitForTheTurnsOfAllClientsOfAnother() {
+        publishIn("EVE", 5_000);
+        publishIn("ANN", 1);
+
+        assertThat(inFlightOf("ANN")).isOne();
+    }
+
+    @Test
+    void shouldExemptAnAccountFromTheSaturationWhenItsOwnWorkHasLeftTheQueue() {
+        AtomicInteger exemptions = new AtomicInteger();
+        publishIn("EVE", 1);
+        answerAll(30_000);
+        publishIn("EVE", 8_000);
+        publishIn("ANN", 4_000);
+        turn();
+        log.parked().onExempted(exemptions::incrementAndGet);
+        assertThat(log.parked().isExempt("ANN")).isFalse();
+
+        answerAll(30_000);
+
+        assertThat(log.isSaturated()).isTrue();
+        assertThat(log.parked().isExempt("EVE")).isFalse();
+        assertThat(log.parked().isExempt("ANN")).isTrue();
+        assertThat(exemptions).hasValue(1);
+    }
+}
