@@ -367,10 +367,13 @@ public final class Consumer extends StoredRow {
 
     /** Whether the log has no ack of this message. */
     public boolean isUnsettled(long sequence) {
-        return sequence > lastSent
+        boolean isUnsettled = sequence > lastSent
                 || undelivered.hasAny(sequence, sequence)
-                || (jetStream != null && jetStream.pending().hasAny(sequence, sequence))
-                || members.stream().anyMatch(member -> member.pending().rangeContaining(sequence) != null);
+                || (jetStream != null && jetStream.pending().hasAny(sequence, sequence));
+        for (int i = 0; i < members.size() && !isUnsettled; i++) {
+            isUnsettled = members.get(i).pending().rangeContaining(sequence) != null;
+        }
+        return isUnsettled;
     }
 
     /** Settles a message as a dead letter. It is never delivered to this consumer again. */

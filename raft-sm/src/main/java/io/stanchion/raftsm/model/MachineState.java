@@ -61,7 +61,7 @@ public final class MachineState {
         header = new MachineHeader(changeLog);
         inactivityTimers = new InactivityTimers(header);
         subscriptions = new Subscriptions(changeLog, header, inactivityTimers);
-        streams = new Streams(changeLog, runs, header::newChannelId);
+        streams = new Streams(changeLog, runs, header::newChannelId, header::featureLevel);
         comparison = new DigestComparison(changeLog, header, channels, streams);
         header.count(); // has a row even if nothing was ever changed
     }

@@ -20,7 +20,7 @@ public sealed interface ReplicaEvent {
             String account, String name, long id, @Nullable StreamConfig config) implements ReplicaEvent {}
 
     /** These streams may have something to copy from their mirror or their sources. */
-    record CopiesDue(List<Long> streamIds) implements ReplicaEvent {}
+    record CopiesDue(String account, List<Long> streamIds) implements ReplicaEvent {}
 
     /** A stream whose configuration has {@code republish} has stored these messages. */
     record MessagesToRepublish(String account, StreamConfig config, List<Message> messages) implements ReplicaEvent {

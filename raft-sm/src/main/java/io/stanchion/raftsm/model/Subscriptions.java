@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model;
 
 import io.stanchion.raftsm.budget.Owner;
 import io.stanchion.raftsm.delivery.pending.DeliveryReservation;
+import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.consumer.JetStreamMembers;
@@ -148,8 +149,11 @@ public final class Subscriptions {
             JetStreamMembers.leave(consumer, out);
         } else if (!isLast) {
             consumer.leave(subscription);
-            reassignmentTarget(consumer, why == EndReason.SESSION_END ? subscription.session() : null)
-                    .addReassigned(subscription.pending().takeAll());
+            List<PendingMessages.Range> pending = subscription.pending().takeAll();
+            if (!pending.isEmpty()) {
+                reassignmentTarget(consumer, why == EndReason.SESSION_END ? subscription.session() : null)
+                        .addReassigned(pending);
+            }
             consumer.rememberInbox(subscription.ackInbox());
         }
         boolean wasOnline = subscription.isOnline();

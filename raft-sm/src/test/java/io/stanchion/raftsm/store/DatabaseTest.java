@@ -2,8 +2,10 @@ package io.stanchion.raftsm.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.index.IndexKey;
 import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
 
 /** Distinguishes corruption from transient failures of the machine. */
 class DatabaseTest {
@@ -78,5 +81,22 @@ class DatabaseTest {
         assertThat(ReadFailures.unchecked("reading", broken)).isInstanceOf(CorruptMessageException.class);
         assertThat(ReadFailures.checked("reading", unreadable)).isInstanceOf(CorruptStoreException.class);
         assertThat(ReadFailures.checked("flushing", unwritable)).isExactlyInstanceOf(IOException.class);
+    }
+
+    @Test
+    void shouldCompactATableOfTombstonesWithoutFurtherWrites() throws Exception {
+        try (Database database = Database.open(directory, StoreSettings.defaults(), Encryption.off());
+                WriteBatch batch = new WriteBatch()) {
+            batch.put(database.index().family(), IndexKey.startOf(0).bytes(), new byte[1]);
+            database.write(batch);
+            database.flush();
+            for (int i = 0; i < 20_000; i++) {
+                batch.delete(database.index().family(), IndexKey.startOf(i).bytes());
+            }
+            database.write(batch);
+            database.flush();
+
+            await().until(() -> database.tableBytes(database.index().family()) == 0);
+        }
     }
 }

@@ -46,16 +46,13 @@ public record Bridge(MachineState state) {
 
     /** The stream that takes the subject of this name; null if there is none. */
     private @Nullable Stream streamTaking(QualifiedName channel) {
+        ByteString subject = ByteString.copyFromUtf8(channel.name());
         for (Stream stream : state.streams().of(exposure().accountOf(channel))) {
-            if (stream.channel().isOfJetStream() && takes(stream.config(), channel.name())) {
+            if (stream.channel().isOfJetStream() && stream.takes(subject)) {
                 return stream;
             }
         }
         return null;
-    }
-
-    private static boolean takes(StreamConfig config, String subject) {
-        return config.getSubjectsList().stream().anyMatch(pattern -> SubjectFilter.overlap(pattern, subject));
     }
 
     // Channels
@@ -73,6 +70,11 @@ public record Bridge(MachineState state) {
                     : refusal(
                             Objects.requireNonNull(known.source().stream()),
                             "jetstream.expose does not include it any more");
+        }
+        if (known == null
+                && !state.streams()
+                        .trySpendOnSearch(exposure().accountOf(channel), ByteString.copyFromUtf8(channel.name()))) {
+            return Refusals.of(Refusal.Code.OVERLOADED);
         }
         Stream viewed = known == null ? streamTaking(channel) : null;
         return viewed == null || canHaveViews(viewed.config())
@@ -189,10 +191,11 @@ public record Bridge(MachineState state) {
             return ChannelConfigs.check(
                     stream.config(), wanted, state.limitsOf(stream.channel().name()));
         }
+        SubjectFilter subjects = SubjectFilter.of(wanted.getSubjectsList());
         for (Channel view :
                 stream == null ? List.<Channel>of() : stream.channel().views()) {
             String subject = QualifiedName.of(view.name()).name();
-            if (!canHaveViews(wanted) || !takes(wanted, subject)) {
+            if (!canHaveViews(wanted) || wanted.getSubjectsCount() == 0 || !subjects.matches(view.subject())) {
                 return JetStreamError.STREAM_HAS_VIEW.with(subject);
             }
         }

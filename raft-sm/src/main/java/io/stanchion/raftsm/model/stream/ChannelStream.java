@@ -75,7 +75,7 @@ public final class ChannelStream extends Stream {
         StorageQuota.Room room = room(limits);
         ChannelPublication publication = new ChannelPublication(
                 this,
-                new ContentEditor(this, streams.work(), Cause.LIMITS, out),
+                new ContentEditor(this, streams.work(account()), Cause.LIMITS, out),
                 new StorageQuota.Room(Long.MAX_VALUE, room.idBytes(), room.error()),
                 records,
                 out);

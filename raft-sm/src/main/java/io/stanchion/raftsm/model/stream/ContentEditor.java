@@ -188,6 +188,9 @@ final class ContentEditor {
     /** Removes a stored message of this run. */
     void remove(RunDirectory run, long sequence) {
         work.spend(Work.MESSAGE);
+        if (sequence != content.first) {
+            work.spendOnStored(run.sizeAt(sequence)); // trimming rewrites nothing
+        }
         SubjectRow subject = Objects.requireNonNull(subject(run.subjectAt(sequence)));
         content.messages--;
         content.bytes -= run.sizeAt(sequence);
@@ -286,8 +289,8 @@ final class ContentEditor {
             }
             for (long sequence = run.next(next); sequence != 0 && sequence <= last; sequence = run.next(sequence + 1)) {
                 ByteString subject = run.subjectAt(sequence);
-                if (!work.isLeft() && !tests.containsKey(subject)) {
-                    return sequence; // each subject may have to be matched with thousands of filters
+                if (!work.isLeft() && (work.isShareUsedUp() || !tests.containsKey(subject))) {
+                    return sequence; // a test may ask thousands of filters and consumers
                 }
                 work.spend(Work.MESSAGE);
                 if (tests.computeIfAbsent(subject, selection).test(sequence)) {

@@ -22,6 +22,12 @@ final class CopyGraph {
     /** Of all mirrors and sources of one origin. Apply matches each new subject of the origin against them. */
     private static final int FILTERS_MAX = 1_024;
 
+    /**
+     * Of one message, in all streams together. Sources multiply: in a chain of 20 streams that each have the previous one as a source ten times, one
+     * publish would cause more copies than a cluster can ever store.
+     */
+    private static final int COPIES_MAX = 100_000;
+
     private final Streams streams;
     private final Map<QualifiedName, List<Origin>> byOrigin = new LinkedHashMap<>();
 
@@ -130,9 +136,41 @@ final class CopyGraph {
                         + " has too many mirrors and sources, maximum allowed is " + FILTERS_MAX + " filters in total");
             }
         }
-        return leadsTo(account, filters.keySet(), wanted.getName())
-                ? JetStreamError.INVALID_CONFIG.with("detected cycle")
-                : null;
+        if (leadsTo(account, filters.keySet(), wanted.getName())) {
+            return JetStreamError.INVALID_CONFIG.with("detected cycle");
+        }
+        Stream present = streams.get(account, wanted.getName());
+        boolean keepsSources = present != null
+                && new LinkedHashSet<>(StreamSources.of(present.config())).containsAll(StreamSources.of(wanted));
+        return streams.hasWorkShares() && !filters.isEmpty() && !keepsSources ? checkCopies(account, wanted) : null;
+    }
+
+    /** Counts the paths that begin at each stream, whatever their filters are. A stream is counted after all that copy from it. */
+    private @Nullable ApiError checkCopies(String account, StreamConfig wanted) {
+        Map<String, List<StreamSource>> sources = new LinkedHashMap<>();
+        streams.of(account)
+                .forEach(stream -> sources.put(stream.config().getName(), StreamSources.of(stream.config())));
+        sources.put(wanted.getName(), StreamSources.of(wanted));
+        Map<String, Integer> uncountedReaders = new LinkedHashMap<>();
+        sources.values()
+                .forEach(own -> own.forEach(source -> uncountedReaders.merge(source.getName(), 1, Integer::sum)));
+        ArrayDeque<String> counted = new ArrayDeque<>(sources.keySet());
+        counted.removeIf(uncountedReaders::containsKey);
+        Map<String, Integer> copies = new LinkedHashMap<>();
+        while (!counted.isEmpty()) {
+            String target = counted.remove();
+            for (StreamSource source : sources.getOrDefault(target, List.of())) {
+                String origin = source.getName();
+                if (copies.merge(origin, 1 + copies.getOrDefault(target, 0), Integer::sum) > COPIES_MAX) {
+                    return JetStreamError.INVALID_CONFIG.with(
+                            "a message of stream " + origin + " could be copied more than " + COPIES_MAX
+                                    + " times; use fewer sources, with several subject transforms each");
+                } else if (uncountedReaders.merge(origin, -1, Integer::sum) == 0) {
+                    counted.add(origin);
+                }
+            }
+        }
+        return null;
     }
 
     /** Whether a stream is among these origins, or among those from which they copy in turn. */

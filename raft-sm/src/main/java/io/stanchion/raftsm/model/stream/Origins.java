@@ -120,7 +120,7 @@ public final class Origins {
             first = Math.max(first, content.firstSince(origin.source.getOptStartTimeNanos()));
         }
         int messagesMax = origin.position.hasError() ? 1 : STEP_MESSAGES_MAX;
-        Matches found = content.matches(origin.filter, first, content.last(), messagesMax, Work.step());
+        Matches found = content.matches(origin.filter, first, content.last(), messagesMax, Work.step(origin.filter));
         CopyProto command = CopyProto.newBuilder()
                 .setStreamId(stream.channel().id())
                 .setVersion(version)

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model.stream;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.jetstream.StreamInfo;
@@ -54,6 +55,11 @@ public sealed class Stream permits ChannelStream {
     /** What the totals of the account contain for this stream. */
     private StorageQuota.@Nullable Share counted;
 
+    /** Null until it is needed, which is only if channels are exposed. */
+    private @Nullable Subjects subjects;
+
+    private record Subjects(SubjectFilter filter, int wildcards) {}
+
     Stream(Streams streams, Channel channel, StreamRow stored) {
         this.streams = streams;
         this.channel = channel;
@@ -93,6 +99,25 @@ public sealed class Stream permits ChannelStream {
 
     public StreamConfig config() {
         return config;
+    }
+
+    /** Whether a message on this subject is for this stream. */
+    public boolean takes(ByteString subject) {
+        return config.getSubjectsCount() > 0 && subjects().filter.matches(subject);
+    }
+
+    int wildcardSubjects() {
+        return subjects().wildcards;
+    }
+
+    private Subjects subjects() {
+        if (subjects == null) {
+            SubjectFilter filter = SubjectFilter.of(config.getSubjectsList());
+            subjects = new Subjects(filter, (int) filter.patterns().stream()
+                    .filter(pattern -> !pattern.isLiteral())
+                    .count());
+        }
+        return subjects;
     }
 
     /** Must not be kept: a purge replaces it. */
@@ -151,6 +176,7 @@ public sealed class Stream permits ChannelStream {
             sweepLater(content.first, content.last);
         }
         config = wanted;
+        subjects = null;
         origins.configure();
         charge.set(MemoryCost.ofStream(config));
         count();
@@ -242,7 +268,7 @@ public sealed class Stream permits ChannelStream {
         if (config.getRetention() == Retention.LIMITS) {
             return sequence -> false;
         }
-        Work work = streams.work();
+        Work work = streams.work(account);
         work.spend(Work.ofMatching(subject, filterCount()));
         LongPredicate isNeeded = neededOf(subject);
         return sequence -> {
@@ -252,7 +278,7 @@ public sealed class Stream permits ChannelStream {
     }
 
     final Work askingWork() {
-        return streams.askingWork();
+        return streams.askingWork(account);
     }
 
     /** With how many filters {@link #neededOf} matches a subject. */
@@ -338,7 +364,7 @@ public sealed class Stream permits ChannelStream {
     }
 
     private ContentEditor edit(Cause cause, EffectCollector out) {
-        return new ContentEditor(this, streams.work(), cause, out);
+        return new ContentEditor(this, streams.work(account), cause, out);
     }
 
     private void finish(ContentEditor editor, EffectCollector out) {
@@ -382,7 +408,7 @@ public sealed class Stream permits ChannelStream {
         count();
         consumers.onChanged(change, out);
         if (!change.stored().isEmpty()) {
-            streams.announceCopies(streams.copies().targetsOf(this));
+            streams.announceCopies(account, streams.copies().targetsOf(this));
         }
         for (Channel view : channel.views()) {
             out.onMemberChanged(view);

@@ -274,17 +274,19 @@ public sealed class StreamContent permits ChannelContent {
     private boolean visitPrefix(IndexKey prefix, SubjectFilter filter, Work work, Consumer<SubjectRow> visitor) {
         IndexKey from = prefix;
         IndexKey end = prefix.prefixEnd();
-        while (work.isLeft()) {
+        while (work.isLeft() && !work.isShareUsedUp()) {
             List<SubjectRow> page = index.scan(space, from, end, Order.ASCENDING, SCAN_ROWS, SubjectRow::new);
             work.spend(Work.ROW + (long) Work.SCANNED_ROW * page.size());
             for (SubjectRow row : page) {
                 work.checkInterrupted();
+                work.spendOnStored(row.subject.size());
                 if (filter.matches(row.subject)) {
                     visitor.accept(row);
                 }
             }
             if (page.size() < SCAN_ROWS) {
-                return true;
+                // Only the total may decide, because the order of the rows differs between stores.
+                return !work.isShareUsedUp();
             }
             from = SubjectRow.key(index, space, page.get(SCAN_ROWS - 1).subject).successor();
         }

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.model.stream;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.PatternSet;
 import io.stanchion.proto.QualifiedName;
@@ -22,11 +23,14 @@ import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,17 +45,27 @@ public final class Streams {
     /** Spreads the bits of a time, whose lowest digits may always be the same. */
     private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;
 
+    /** Covers a stream with a dozen wildcards, so that any number of such streams never makes a search fail. */
+    private static final int FREE_SEARCH_WORK = 16;
+
+    /** Further accounts wait for the next tick, which follows at once. */
+    private static final int TICK_ACCOUNTS_MAX = 16;
+
     private final ChangeLog changeLog;
     private final RunIndex runs;
     private final LongSupplier ids;
+    private final IntSupplier featureLevel;
     private final TreeMap<Long, Stream> byId = new TreeMap<>();
     private final TreeMap<Name, Stream> byName = new TreeMap<>();
     private final StorageQuota quota = new StorageQuota();
     private final CopyGraph copies = new CopyGraph(this);
     private final StoreTotals totals = new StoreTotals();
     private List<ReplicaEvent> events = List.of();
-    private Work work = Work.ofEntry();
-    private Work askingWork = Work.ofEntry();
+
+    /** By account, for the present entry. */
+    private Map<String, Work> work = new TreeMap<>();
+
+    private final Map<String, Work> askingWork = new TreeMap<>();
     private long overheadBytes;
 
     private record Name(String account, String name) implements Comparable<Name> {
@@ -63,10 +77,11 @@ public final class Streams {
     }
 
     /** @param ids gives IDs that no channel has had */
-    public Streams(ChangeLog changeLog, RunIndex runs, LongSupplier ids) {
+    public Streams(ChangeLog changeLog, RunIndex runs, LongSupplier ids, IntSupplier featureLevel) {
         this.changeLog = changeLog;
         this.runs = runs;
         this.ids = ids;
+        this.featureLevel = featureLevel;
     }
 
     public @Nullable Stream get(String account, String name) {
@@ -121,19 +136,44 @@ public final class Streams {
         overheadBytes += bytes;
     }
 
-    /** What the present entry may still do. */
-    public Work work() {
-        return work;
+    /** What the present entry may still do for an account. */
+    Work work(String account) {
+        return shareOf(account, work);
     }
 
-    /** How much the publishes of the present entry may still ask consumers for their interest. */
-    Work askingWork() {
-        return askingWork;
+    /** How much the publishes of an account in the present entry may still match their subjects with filters. */
+    Work askingWork(String account) {
+        return shareOf(account, askingWork);
+    }
+
+    private Work shareOf(String account, Map<String, Work> shares) {
+        return hasWorkShares()
+                ? shares.computeIfAbsent(account, first -> Work.ofShare(1))
+                : shares.computeIfAbsent("", all -> Work.ofEntry());
+    }
+
+    boolean hasWorkShares() {
+        return featureLevel.getAsInt() >= FeatureLevel.WORK_SHARES;
     }
 
     public void beginEntry() {
-        askingWork = Work.ofEntry();
-        work = Work.ofEntry();
+        askingWork.clear();
+        work.clear();
+    }
+
+    /** Pays for asking each stream of an account whether it {@link Stream#takes} a subject. Returns false if the present entry has asked too much. */
+    public boolean trySpendOnSearch(String account, ByteString subject) {
+        if (!hasWorkShares()) {
+            return true;
+        }
+        Work asking = askingWork(account);
+        long cost = 0;
+        for (Stream stream : of(account)) {
+            cost += Math.max(0, Work.ofMatching(subject, stream.wildcardSubjects()) - FREE_SEARCH_WORK);
+        }
+        boolean isAllowed = cost == 0 || asking.isLeft();
+        asking.spend(cost);
+        return isAllowed;
     }
 
     /** Adds a channel whose row has a stream. */
@@ -286,7 +326,7 @@ public final class Streams {
         return true;
     }
 
-    /** Begins with another stream each time, and has its own work budget. So no busy stream or command can starve the other streams. */
+    /** Begins with another stream each time, and divides its own work among the accounts. So no busy stream or command can starve the other streams. */
     private boolean enforceInTurns(EffectCollector out) {
         List<Stream> beyond = new ArrayList<>();
         for (Stream stream : byId.values()) {
@@ -296,8 +336,24 @@ public final class Streams {
             }
         }
         Collections.rotate(beyond, (int) ((out.timeNanos() * HASH_FACTOR) >>> Integer.SIZE));
-        work = Work.ofEntry();
-        return beyond.stream().allMatch(stream -> stream.enforce(out));
+        if (!hasWorkShares()) {
+            work.clear();
+            return beyond.stream().allMatch(stream -> stream.enforce(out));
+        }
+        Map<String, Work> ofCommands = work;
+        List<String> accounts = beyond.stream()
+                .map(Stream::account)
+                .distinct()
+                .limit(TICK_ACCOUNTS_MAX)
+                .toList();
+        work = new TreeMap<>();
+        accounts.forEach(account -> work.put(account, Work.ofShare(accounts.size())));
+        boolean isFinished = true;
+        for (Stream stream : beyond) {
+            isFinished &= work.containsKey(stream.account()) && stream.enforce(out);
+        }
+        work = ofCommands;
+        return isFinished;
     }
 
     /** Tells a new leader which ticks the streams need. */
@@ -315,17 +371,18 @@ public final class Streams {
         addEvent(new StreamChanged(
                 stream.account(), stream.config().getName(), stream.channel().id(), config));
         if (config != null) {
-            announceCopies(copies.targetsOf(stream));
+            announceCopies(stream.account(), copies.targetsOf(stream));
             announceCopies(
+                    stream.account(),
                     stream.origins().all().isEmpty()
                             ? List.of()
                             : List.of(stream.channel().id()));
         }
     }
 
-    void announceCopies(List<Long> targets) {
+    void announceCopies(String account, List<Long> targets) {
         if (!targets.isEmpty()) {
-            addEvent(new CopiesDue(targets));
+            addEvent(new CopiesDue(account, targets));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model.stream;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
@@ -25,24 +26,45 @@ public final class Work {
     /** Each filter costs this many bytes besides those of the subject. */
     private static final int FILTER_BYTES = 16;
 
+    /** Reading a subject from the index, or rewriting a run without a message, costs as much as looking at a message for this many bytes. */
+    private static final int STORED_BYTES_PER_MESSAGE = 64;
+
     private static final long ENTRY_ROWS = 2_000;
     private static final long STEP_ROWS = 128;
+    private static final int STEP_COMPARISONS = 8;
 
+    private final boolean isShare;
+    private boolean hasRunOut;
     private long left;
     private BooleanSupplier isInterrupted = () -> false;
 
     private Work(long left) {
+        this(left, false);
+    }
+
+    private Work(long left, boolean isShare) {
+        this.isShare = isShare;
         this.left = left;
     }
 
-    /** For all commands of an entry together. Apply decides by this number, so changing it needs a new feature level. */
+    /** For all commands of an entry together, while the cluster has no feature level for shares. */
     static Work ofEntry() {
         return new Work(ENTRY_ROWS * ROW);
+    }
+
+    /** For the commands of one account in an entry, or for a part of a tick. Apply decides by these costs, so changing them needs a new feature level. */
+    static Work ofShare(int parts) {
+        return new Work(ENTRY_ROWS * ROW / parts, true);
     }
 
     /** For a reader that blocks apply. */
     public static Work step() {
         return new Work(STEP_ROWS * ROW);
+    }
+
+    /** As {@link #step()}, with fewer rows if each subject must be compared with many patterns. */
+    static Work step(SubjectFilter filter) {
+        return new Work(STEP_ROWS * ROW / (1 + filter.comparisons() / STEP_COMPARISONS));
     }
 
     /** For a reader with a read view. */
@@ -75,6 +97,16 @@ public final class Work {
 
     void spend(long cost) {
         left -= cost;
+        hasRunOut |= left <= 0;
+    }
+
+    void spendOnStored(int bytes) {
+        spend(isShare ? bytes / STORED_BYTES_PER_MESSAGE : 0);
+    }
+
+    /** Whether a share was used up in this entry. What was granted since then pays for single rows, and not for a whole page or run. */
+    boolean isShareUsedUp() {
+        return isShare && hasRunOut;
     }
 
     /** Allows more work, also if earlier commands have spent more than there was. */

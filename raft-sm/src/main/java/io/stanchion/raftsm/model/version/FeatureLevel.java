@@ -23,11 +23,14 @@ public final class FeatureLevel {
     /** JetStream: its settings and commands in the log, its rows in the store, and its frames in the mesh. */
     public static final int JETSTREAM = 3;
 
+    /** Each account has its own limit of work in an entry, which also counts bytes. Sources cannot multiply a message without limit. */
+    public static final int WORK_SHARES = 4;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
     private static List<String> versions() {
-        return List.of("0.1.0", "0.1.0 with links", "0.1.0 with JetStream");
+        return List.of("0.1.0", "0.1.0 with links", "0.1.0 with JetStream", "0.1.0 with work shares");
     }
 
     /** The level that a command needs, if it is not the first one. */

@@ -9,6 +9,7 @@ import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
+import io.stanchion.proto.jetstream.SubjectTransform;
 import io.stanchion.proto.stream.CopyProto;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.MemoryStore;
@@ -20,6 +21,7 @@ import io.stanchion.raftsm.model.MachineState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -116,5 +118,19 @@ class OriginsTest {
                 .containsExactly(2L, 4L, 1L);
         assertThat(content().contains(3)).isFalse();
         assertThat(origins().nextStep()).isNull();
+    }
+
+    @Test
+    void shouldExamineFewerMessagesInAStepWithManyWildcardFilters() {
+        apply(StreamCommands.publish(IntStream.range(0, 1_000)
+                .mapToObj(i -> Message.of("s." + i, ""))
+                .toList()));
+        StreamSource.Builder source = StreamSource.newBuilder().setName(NAME);
+        IntStream.range(0, 60)
+                .forEach(i -> source.addSubjectTransforms(
+                        SubjectTransform.newBuilder().setSrc("*.".repeat(i) + "x")));
+        apply(StreamCommands.create(target().addSources(source)));
+
+        assertThat(nextStep().getStream().getPublish().getCopy().getLast()).isBetween(1L, 600L);
     }
 }

@@ -23,11 +23,13 @@ import io.stanchion.raftsm.cipher.Aead;
 import io.stanchion.raftsm.cipher.DataKey;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.cipher.Plaintext;
+import io.stanchion.raftsm.command.RaiseFeatureLevel;
 import io.stanchion.raftsm.command.batch.BatchApplier;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.stream.Matches;
 import io.stanchion.raftsm.model.stream.Work;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
 import io.stanchion.raftsm.store.codec.MessageReader;
@@ -99,6 +101,9 @@ class StreamPropertyTest {
         void play(int steps) throws IOException {
             apply(StreamCommands.create(model.config.toBuilder()));
             for (int step = 0; step < steps; step++) {
+                if (step == steps / 2) {
+                    apply(new RaiseFeatureLevel(FeatureLevel.WORK_SHARES, "0.1.0").toProto());
+                }
                 nowNanos += random.nextInt(3) * StreamWorkload.SECOND;
                 step();
                 while (isTickDue) {

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.Batch;
+import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PurgeProto;
@@ -28,6 +29,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 class StreamStorageTest extends BucketFixture {
     private static final StoreSettings NOTHING_IN_MEMORY = new StoreSettings(0, 64 << 10, 0, 1 << 20, 1 << 20, 50);
@@ -160,6 +165,35 @@ class StreamStorageTest extends BucketFixture {
                 isWriting.set(false);
                 reading.join();
             }
+        }
+    }
+
+    @Test
+    void shouldStepOverTheTombstonesOfAPurgeOnlyOnce() throws IOException, RocksDBException {
+        CommandProto search = StreamCommands.publish(List.of(Message.of("s.keep", "")
+                .with(PublishConditions.newBuilder()
+                        .setExpectedSubject("s.bucket.*")
+                        .setExpectedLastSubjectSequence(7))));
+        // The counters belong to the thread, so any database shows them.
+        try (StoredReplica replica = openBucket(StoreSettings.defaults());
+                RocksDB any = RocksDB.open(directory.resolve("any").toString());
+                PerfContext counters = any.getPerfContext()) {
+            for (int i = 0; i < 10; i++) {
+                replica.apply(StreamCommands.publish(List.of(Message.of("s.keep" + i, ""))));
+            }
+            put(replica, IntStream.range(0, 1_500), 1);
+            replica.flush();
+            replica.apply(StreamCommands.purge(PurgeProto.newBuilder().setFilter("s.bucket.*")));
+            replica.flush();
+            replica.flush();
+            any.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            counters.reset();
+
+            for (int i = 0; i < 10; i++) {
+                replica.apply(search);
+            }
+
+            assertThat(counters.getInternalDeleteSkippedCount()).isBetween(1_500L, 2_000L);
         }
     }
 }

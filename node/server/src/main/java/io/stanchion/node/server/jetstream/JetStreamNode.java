@@ -237,7 +237,7 @@ public final class JetStreamNode implements AutoCloseable {
         if (event instanceof ReplicaEvent.StreamChanged changed) {
             catalog.onStream(changed.account(), changed.name(), changed.config());
         } else if (event instanceof ReplicaEvent.CopiesDue due) {
-            copier.onDue(due.streamIds());
+            copier.onDue(due.account(), due.streamIds());
         } else if (event instanceof ReplicaEvent.MessagesToRepublish stored) {
             republisher.onStored(stored);
         } else if (event instanceof ReplicaEvent.Opened) {

@@ -3,6 +3,10 @@ package io.stanchion.node.server.jetstream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.fair.FairExecutor;
+import io.stanchion.fair.Slots;
+import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.Republication;
 import io.stanchion.node.storage.CorruptDataException;
@@ -13,10 +17,6 @@ import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Republishes the messages that are stored while this node leads. Like all plain messages, they arrive at most once: apply never waits for
- * them. Thread-safe; they are published in order on the thread {@code jetstream-republish}.
+ * them. Thread-safe; those of an account are published in order, on the threads {@code jetstream-republish}.
  */
 final class Republisher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Republisher.class);
@@ -39,10 +39,9 @@ final class Republisher implements AutoCloseable {
 
     private final JetStreamParts parts;
     private final StreamCatalog catalog;
-    private final Semaphore freeBytes =
-            new Semaphore((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_PART));
-    private final ExecutorService thread = new ScheduledThreadPoolExecutor(
-            1, new DefaultThreadFactory("jetstream-republish", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final ClientMemory memory = new ClientMemory(Runtime.getRuntime().maxMemory() / HEAP_PART, () -> 0);
+    private final FairExecutor threads =
+            new FairExecutor(new DefaultThreadFactory("jetstream-republish", true), new Slots(2, 1, 1));
     private volatile long warnedNanos = System.nanoTime() - WARNING_PAUSE_NANOS;
     private volatile boolean isLeading;
 
@@ -64,7 +63,9 @@ final class Republisher implements AutoCloseable {
         int bytes = stored.messages().stream()
                 .mapToInt(message -> OVERHEAD_BYTES + message.run().size())
                 .sum();
-        if (!freeBytes.tryAcquire(bytes)) {
+        Charge charge = new Charge(
+                memory, ClientMemory.Owner.of(stored.account(), stored.config().getName(), 0));
+        if (!charge.tryResize(bytes)) {
             onDropped(stored);
             return;
         }
@@ -77,9 +78,9 @@ final class Republisher implements AutoCloseable {
                         UnsafeByteOperations.unsafeWrap(message.run().toByteArray())))
                 .toList();
         MessagesToRepublish waiting = new MessagesToRepublish(stored.account(), stored.config(), copies);
-        thread.execute(() -> {
+        threads.execute(stored.account(), () -> {
             publish(waiting, service);
-            freeBytes.release(bytes);
+            charge.release();
         });
     }
 
@@ -138,6 +139,6 @@ final class Republisher implements AutoCloseable {
     @Override
     public void close() {
         isLeading = false;
-        thread.shutdownNow();
+        threads.close();
     }
 }

@@ -1,50 +1,52 @@
 package io.stanchion.node.server.jetstream;
 
+import com.google.protobuf.ByteString;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.fair.FairQueue;
+import io.stanchion.fair.Slots;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
-import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.stream.CopyStep;
-import io.stanchion.raftsm.store.codec.MessageReader;
 import io.stanchion.raftsm.store.stream.StreamEntry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Copies messages to mirrors and to streams with sources while this node leads. It keeps no position: each step is planned from the applied
- * state, and a stream has one step at a time in the log. Thread-safe; the steps run on the thread {@code jetstream-copy}.
+ * state, and a stream has one step at a time in the log. Accounts take turns. Thread-safe; the steps run on the thread {@code jetstream-copy}.
  */
 final class StreamCopier implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StreamCopier.class);
 
-    /** Of all streams together. Limits the memory, and the share of the log. */
-    private static final int OPEN_COMMANDS_MAX = 8;
+    /** The steps in the log. They limit the memory, and an account whose steps are throttled cannot take all. */
+    private static final Slots OPEN_STEPS = new Slots(16, 8, 8);
 
     private static final long RETRY_MILLIS_MIN = 50;
     private static final long RETRY_MILLIS_MAX = 5_000;
 
     private final JetStreamParts parts;
-    private final Semaphore openCommands = new Semaphore(OPEN_COMMANDS_MAX);
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
             1, new DefaultThreadFactory("jetstream-copy", true), new ThreadPoolExecutor.DiscardPolicy());
 
     /** The IDs of the streams with a step under way, and whether one has become due since it was planned. */
     private final Map<Long, Boolean> active = new ConcurrentHashMap<>();
+
+    /** Owned by the thread. */
+    private final FairQueue<Step> due = new FairQueue<>(OPEN_STEPS);
 
     private volatile boolean isLeading;
 
@@ -54,88 +56,133 @@ final class StreamCopier implements AutoCloseable {
 
     void onLeaderReady() {
         isLeading = true;
-        onDue(parts.machine().streams().all().stream()
-                .filter(stream -> !StreamSources.of(stream.config()).isEmpty())
-                .map(StreamEntry::id)
-                .toList());
+        for (StreamEntry stream : parts.machine().streams().all()) {
+            if (!StreamSources.of(stream.config()).isEmpty()) {
+                onDue(stream.account(), List.of(stream.id()));
+            }
+        }
     }
 
     void onNotLeader() {
         isLeading = false;
     }
 
-    void onDue(List<Long> streamIds) {
+    void onDue(String account, List<Long> streamIds) {
         for (long id : streamIds) {
             if (isLeading && active.put(id, true) == null) {
-                schedule(id, 0);
+                new Step(account, id, 0).schedule();
             }
         }
     }
 
-    private void schedule(long id, long delayMillis) {
-        var unused = thread.schedule(() -> run(id, delayMillis), delayMillis, TimeUnit.MILLISECONDS);
+    /** Called for each step that is queued or has ended. */
+    private void startNext() {
+        FairQueue<Step>.Turn turn = due.poll();
+        if (turn != null) {
+            turn.item().start(turn);
+            thread.execute(this::startNext);
+        }
     }
 
-    private void run(long id, long delayMillis) {
-        long retryMillis = Math.min(RETRY_MILLIS_MAX, Math.max(RETRY_MILLIS_MIN, 2 * delayMillis));
-        try {
+    /** One attempt to copy messages to a stream. It has one command at a time in the log, and the thread never waits for a reply. */
+    private final class Step {
+        private final String account;
+        private final long id;
+        private final long delayMillis;
+        private Runnable endTurn = () -> {};
+
+        Step(String account, long id, long delayMillis) {
+            this.account = account;
+            this.id = id;
+            this.delayMillis = delayMillis;
+        }
+
+        void schedule() {
+            var unused = thread.schedule(this::enqueue, delayMillis, TimeUnit.MILLISECONDS);
+        }
+
+        private void enqueue() {
+            due.add(account, account, this);
+            thread.execute(StreamCopier.this::startNext);
+        }
+
+        void start(FairQueue<Step>.Turn turn) {
+            long begunNanos = System.nanoTime();
+            endTurn = () -> turn.end(System.nanoTime() - begunNanos);
+            attempt(this::plan);
+        }
+
+        private void attempt(Runnable part) {
+            try {
+                part.run();
+            } catch (RuntimeException e) {
+                if (!CorruptDataException.reasonIn(e).isEmpty()) {
+                    parts.onLeaderFault().accept("a stream cannot be copied", e);
+                } else if (isLeading) {
+                    log.warn("a step of a mirror or a source has failed and is repeated, stream ID {}", id, e);
+                }
+                continueIn(RETRY_MILLIS_MAX);
+            }
+        }
+
+        private void plan() {
             active.put(id, false);
             CopyStep step = isLeading ? parts.machine().streams().nextCopy(id) : null;
-            if (step == null) {
-                if (!active.remove(id, false)) {
-                    schedule(id, 0);
+            if (step == null && active.remove(id, false)) {
+                endTurn.run();
+            } else if (step == null) {
+                continueIn(0);
+            } else if (parts.log().publishRefusal() != Refusal.Code.NONE) {
+                retry();
+            } else {
+                CopyBatch batch = new CopyBatch(step);
+                batch.read(parts.machine().messages());
+                LargeRecord large = batch.large();
+                if (large == null) {
+                    propose(batch.command().build(), () -> continueIn(0));
+                } else {
+                    upload(large, Upload.of(large.dataBytes()), 0, batch.command());
                 }
-            } else if (!tryPropose(
-                    step,
-                    reply ->
-                            schedule(id, reply.hasRefusal() || reply.getStream().hasError() ? retryMillis : 0))) {
-                schedule(id, retryMillis);
             }
-        } catch (RuntimeException e) {
-            if (!CorruptDataException.reasonIn(e).isEmpty()) {
-                parts.onLeaderFault().accept("a stream cannot be copied", e);
-            } else if (isLeading) {
-                log.warn("a step of a mirror or a source has failed and is repeated, stream ID {}", id, e);
-            }
-            schedule(id, RETRY_MILLIS_MAX);
         }
-    }
 
-    /** Returns false if the log takes no messages now, or if a large message was deleted while it was read. */
-    private boolean tryPropose(CopyStep step, Consumer<ReplyProto> onReply) {
-        if (parts.log().publishRefusal() != Refusal.Code.NONE) {
-            return false;
-        }
-        MessageReader messages = parts.machine().messages();
-        CopyBatch batch = new CopyBatch(step);
-        batch.read(messages);
-        CommandProto.Builder command = batch.command();
-        LargeRecord large = batch.large();
-        if (large != null) {
-            Upload upload = Upload.of(large.dataBytes());
-            AtomicInteger offset = new AtomicInteger();
-            if (!messages.readData(
-                    large, chunk -> propose(upload.chunk(offset.getAndAdd(chunk.size()), chunk), reply -> {}))) {
-                return false;
+        /** Proposes the chunks from this offset on, and then the command. */
+        private void upload(LargeRecord large, Upload upload, int offset, CommandProto.Builder command) {
+            if (offset >= upload.bytes()) {
+                propose(command.setUpload(upload.toProto()).build(), () -> continueIn(0));
+                return;
             }
-            command.setUpload(upload.toProto());
+            long number = offset / Upload.CHUNK_BYTES + 1L;
+            List<ByteString> found = new ArrayList<>(1);
+            parts.machine()
+                    .messages()
+                    .read(large.dataId(), number, number, (sequence, timestampNanos, chunk) -> found.add(chunk));
+            if (found.isEmpty()) {
+                retry(); // the message was deleted meanwhile
+            } else {
+                propose(
+                        upload.chunk(offset, found.get(0)),
+                        () -> upload(large, upload, offset + Upload.CHUNK_BYTES, command));
+            }
         }
-        propose(command.build(), onReply);
-        return true;
-    }
 
-    /** Waits while too many commands are open. */
-    private void propose(CommandProto command, Consumer<ReplyProto> onReply) {
-        try {
-            openCommands.acquire();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the node stops; the next leader plans the step again
-            return;
+        private void propose(CommandProto command, Runnable onApplied) {
+            String channel = new QualifiedName(account, ReplicatedLog.NO_CHANNEL).toString();
+            parts.log().append(channel, command, reply -> {
+                boolean hasFailed = reply.hasRefusal() || reply.getStream().hasError();
+                thread.execute(() -> attempt(hasFailed ? this::retry : onApplied));
+            });
         }
-        parts.log().append(ReplicatedLog.NO_CHANNEL, command, reply -> {
-            openCommands.release();
-            onReply.accept(reply);
-        });
+
+        private void retry() {
+            continueIn(Math.min(RETRY_MILLIS_MAX, Math.max(RETRY_MILLIS_MIN, 2 * delayMillis)));
+        }
+
+        private void continueIn(long millis) {
+            endTurn.run();
+            new Step(account, id, millis).schedule();
+            thread.execute(StreamCopier.this::startNext);
+        }
     }
 
     @Override
