@@ -51,6 +51,7 @@ class IsolationIT {
     /** Attacks that have stalled the bystander before, or those in {@code -Dattack}, separated by commas. */
     static Stream<Attack> regressions() {
         String known = """
+                LIMITS/MANY_SUBJECTS/PULL_CONSUMERS/MANY_UNMATCHED/CREATE_CONSUMER/ONE_AT_LEADER
                 LIMITS/PURGED_SUBJECTS/NONE/WILDCARD/EXPECTED_SEQUENCE/ONE_AT_LEADER
                 """;
         return System.getProperty("attack", known).replace(',', '\n').lines().map(Attack::parse);

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * messages may have been delivered before.
  */
 final class Dispatcher {
+    /** Each run of new messages looks at all members. So a queue group of 1 000 members gets about 32 runs in a turn. */
+    private static final int TURN_STEPS_MAX = 32_768;
+
     final long term;
     private final LongSupplier logNanos;
     private final DeliverySink sink;
@@ -54,6 +57,10 @@ final class Dispatcher {
     private final List<Member> members = new ArrayList<>(1);
 
     private long lastSent;
+
+    /** The run length of a distribution that continues in another turn; otherwise 0. */
+    private long unfinishedRun;
+
     private final DeliveryReservation reservation;
 
     /** The last sequence that an earlier leader may have delivered after its last report. */
@@ -110,8 +117,13 @@ final class Dispatcher {
         hasChanged |= shared != null && shared.handOver();
         hasChanged |= group != null && group.deliver();
         long next = nextNew();
-        long run = 0;
-        while (next <= lastDeliverable() && rangeLimits.available() > 0) {
+        long run = unfinishedRun;
+        unfinishedRun = 0;
+        for (int steps = 0; next <= lastDeliverable() && rangeLimits.available() > 0; steps += members.size()) {
+            if (steps > TURN_STEPS_MAX) {
+                unfinishedRun = run;
+                return true;
+            }
             MemberSelection selection = MemberSelection.among(members);
             Member member = selection.best != null ? selection.best : selection.bestOfFailed;
             if (member == null || member.demand != null) {
@@ -135,6 +147,11 @@ final class Dispatcher {
             demand.onChanged();
         }
         return hasChanged || lastSent > before;
+    }
+
+    /** Whether the last {@link #deliverNew} has stopped at the end of its turn. */
+    boolean needsAnotherTurn() {
+        return unfinishedRun > 0;
     }
 
     /** The first stored message after the consumer's position. */

@@ -174,7 +174,7 @@ public final class Dispatchers {
             }
         }
         armTimer(consumer, known);
-        deliverNew(consumer);
+        turns.serve(consumer);
     }
 
     /**
@@ -198,7 +198,7 @@ public final class Dispatchers {
             remove(consumer);
         } else {
             dirtyConsumers.add(consumer);
-            deliverNew(consumer);
+            turns.serve(consumer);
         }
     }
 
@@ -291,7 +291,7 @@ public final class Dispatchers {
             member.isAnswered = true;
             start(member);
             armTimer(member.consumer, member);
-            deliverNew(member.consumer);
+            turns.serve(member.consumer);
         }
     }
 
@@ -364,8 +364,7 @@ public final class Dispatchers {
     }
 
     /**
-     * The subscriber's inbox has a listener again. Redelivers the messages that were in flight when the subscriber was
-     * lost.
+     * The subscriber's inbox has a listener again. Redelivers the messages that were in flight when the subscriber was lost.
      *
      * @param presentUntilNanos when the subscriber was last known to be connected, on the log clock
      */
@@ -396,6 +395,9 @@ public final class Dispatchers {
             dirtyConsumers.addUrgent(consumer);
         } else if (isMoved) {
             dirtyConsumers.add(consumer);
+        }
+        if (consumer.needsAnotherTurn()) {
+            turns.serve(consumer);
         }
     }
 

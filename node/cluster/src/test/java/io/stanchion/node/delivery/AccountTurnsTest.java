@@ -78,6 +78,28 @@ class AccountTurnsTest {
         assertThat(leader.recorded).containsExactly("b [7]");
     }
 
+    @Test
+    void shouldDistributeTheBacklogOfALargeQueueGroupInSeveralTurns() {
+        ConsumerState group = new ConsumerState(2 * CROWD, 11, "jobs", 1, 0, "", "workers", 0, 4_096);
+        leader.perform(IntStream.range(2 * CROWD, 2 * CROWD + 500)
+                .mapToObj(id -> new MemberChanged(
+                        group, new MemberState(id, 1, "inbox", "ack." + id, 100, 30 * SECOND, true, false)))
+                .toArray(Effect[]::new));
+        IntStream.rangeClosed(1, 1_000).forEach(sequence -> leader.store(sequence, "", "job"));
+        Deliveries deliveries = leader.term.deliveries();
+        List<Long> positions = new ArrayList<>();
+        Runnable look = () -> positions.add(
+                deliveries.statusAfter(11, 0).orElseThrow().items().get(0).lastSent());
+
+        deliveries.perform(new MessagesChanged(11, 1, 1_000));
+        deliveries.inTurn(
+                "", () -> deliveries.inTurn("", look)); // behind the turn of the channel, and the first of its consumer
+        leader.run();
+
+        assertThat(positions.get(0)).isBetween(1L, 100L);
+        assertThat(ofCrowd).hasSize(1_000);
+    }
+
     private void commitReports(int iterations) {
         for (int i = 0; i < iterations; i++) {
             while (!leader.unanswered.isEmpty()) {

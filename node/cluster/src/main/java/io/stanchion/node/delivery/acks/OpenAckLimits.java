@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the acks that are not in a frame yet. They accumulate only while no leader commits acks. Once half of a limit is used, users are
+ * Limits the acks beyond {@link UncommittedAcks#KEPT_BYTES_MAX}, and those that are not in a frame yet. Once half of a limit is used, users are
  * counted too, and each may add another quarter. So one user cannot displace the acks of the others. Not thread-safe.
  */
 final class OpenAckLimits {

@@ -25,7 +25,10 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     /** A leader records acks within 50 ms and a commit. After this time the frame was probably lost. */
     private static final long TIMEOUT_NANOS = 500_000_000L;
 
-    /** While the kept frames take more heap, acks stay open, where they are merged and {@link OpenAckLimits limited}. */
+    /**
+     * While the kept frames take more heap, further acks are {@link OpenAckLimits limited}, and merged until the next poll. They are not held back
+     * longer, because the kept frames may wait for the turns of one account only.
+     */
     static final int KEPT_BYTES_MAX = 8 << 20;
 
     /** The heap that a kept frame takes besides its acks. */
@@ -45,6 +48,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private long nextNumber;
     private boolean isFlushing;
     private boolean isFlushPlanned;
+    private boolean isPolled;
 
     private record Sent(AcksFrame frame, long nanos) {
         long bytes() {
@@ -204,9 +208,10 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         lock.lock();
         try {
             isFlushing = false;
-            if (!open.isEmpty() && keptBytes < KEPT_BYTES_MAX) {
+            if (!open.isEmpty() && (keptBytes < KEPT_BYTES_MAX || isPolled)) {
                 path.send(close(0));
             }
+            isPolled = false;
         } finally {
             lock.unlock();
         }
@@ -217,7 +222,9 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         AcksFrame.Builder frame = AcksFrame.newBuilder().setNumber(nextNumber++).setAnswersTerm(answersTerm);
         open.values().forEach(fold -> frame.addAcks(fold.toProto()));
         open = new HashMap<>();
-        limits.reset();
+        if (keptBytes < KEPT_BYTES_MAX) {
+            limits.reset();
+        }
         AcksFrame closed = frame.build();
         Sent sent = new Sent(closed, nanoTime.getAsLong());
         kept.put(closed.getNumber(), sent);
@@ -246,6 +253,9 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
                 Sent committed = kept.remove(number);
                 keptBytes -= committed == null ? 0 : committed.bytes();
             }
+            if (open.isEmpty() && keptBytes < KEPT_BYTES_MAX) {
+                limits.reset();
+            }
         } finally {
             lock.unlock();
         }
@@ -267,6 +277,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
                 return new Sent(sent.frame, now);
             });
             isAnyOpen = !open.isEmpty();
+            isPolled = isAnyOpen;
             isFlushing = isAnyOpen; // a flush that was dropped with its thread counts no longer
         } finally {
             lock.unlock();

@@ -96,6 +96,25 @@ class UncommittedAcksTest {
     }
 
     @Test
+    void shouldSendTheAcksOfAUserWithTheNextPollWhileThoseOfAnotherFillTheFrames() {
+        for (int i = 0; i < 3_000; i++) {
+            book.ack("x".repeat(4_000) + i, 1, "flooding");
+            runTasks();
+        }
+        book.resendOverdue();
+        runTasks();
+        sent.clear();
+
+        book.ack("x".repeat(5_000), 1, "flooding");
+        book.ack(INBOX, 1, "other");
+        book.resendOverdue();
+        runTasks();
+
+        assertThat(sent).hasSize(1);
+        assertThat(texts(sent.get(0))).containsExactly(INBOX + ": [1, 0]");
+    }
+
+    @Test
     void shouldSendAllAcksOfAnEventLoopsTurnTogether() throws Exception {
         DefaultEventLoop loop = new DefaultEventLoop();
         try {
