@@ -32,7 +32,8 @@ final class JetStreamMutations {
             Object node = captured.get(ownServer);
             Field queries = node.getClass().getDeclaredField("queries");
             queries.setAccessible(true);
-            QueryReply reply = ((LeaderWork) queries.get(node)).read(request.getAccount(), request.getRead());
+            QueryReply reply =
+                    ((LeaderWork) queries.get(node)).read(request.getAccount(), request.getRead(), () -> false);
             onReply.accept(LeaderReply.newBuilder().setRead(reply).build());
             return true;
         }
