@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A repeated delivery to the same durable, group or subscription has the redelivered flag, and new messages arrive in
  * ascending order. The flag needs a cause: no delivery is lost before the first fault or without a stall, and a message that was
- * acknowledged over a stable connection is settled.
+ * acknowledged over a stable connection is settled. In a queue group with prefetch, arriving after a later message is a cause too.
  */
 public final class RedeliveredFlag implements Checker {
     /** How long an acknowledgement may be in flight, through elections and paused nodes. */
@@ -40,9 +40,7 @@ public final class RedeliveredFlag implements Checker {
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
         input.subscriptions().all().forEach(subscription -> {
-            if (subscription.plan().isOrdered()) {
-                checkRising(subscription, findings);
-            }
+            checkRising(subscription, findings);
             checkCounts(subscription, firstFaultNanos, input.stalls(), findings);
         });
         checkFirstFlags(input, firstFaultNanos, findings);
@@ -100,12 +98,13 @@ public final class RedeliveredFlag implements Checker {
                         !subscriptions.get(0).plan().isShared()) // a client may give up a pull too early
                 .forEach(subscriptions -> {
                     Set<Long> seen = new HashSet<>();
+                    Set<Event> recalled = recalledDeliveries(subscriptions);
                     subscriptions.stream()
                             .flatMap(subscription -> subscription.deliveries().stream())
                             .filter(event -> event.nanos() < firstFaultNanos
                                     && !event.process().equals(ClientPlan.MISBEHAVING))
                             .sorted(Comparator.comparingLong(Event::nanos))
-                            .filter(event -> seen.add(event.sequence()) && event.flagged())
+                            .filter(event -> seen.add(event.sequence()) && event.flagged() && !recalled.contains(event))
                             .filter(event -> !isFlaggedByStall(event, subscriptions.get(0), input))
                             .forEach(event -> findings.add(new Finding(
                                     name(),
@@ -113,6 +112,21 @@ public final class RedeliveredFlag implements Checker {
                                             + " for the first time, with the redelivered flag",
                                     List.of(event))));
                 });
+    }
+
+    /** The deliveries that have reached a member of a queue group with prefetch after a later message. */
+    private static Set<Event> recalledDeliveries(List<Subscription> members) {
+        Set<Event> recalled = new HashSet<>();
+        for (Subscription member : members) {
+            long highest = 0;
+            for (Event delivery : member.deliveries()) {
+                if (delivery.sequence() < highest && member.plan().hasGroupPrefetch()) {
+                    recalled.add(delivery);
+                }
+                highest = Math.max(highest, delivery.sequence());
+            }
+        }
+        return recalled;
     }
 
     /** A new leader flags what its predecessor may have sent. And an ack wait may pass while a subscriber cannot read the first delivery. */

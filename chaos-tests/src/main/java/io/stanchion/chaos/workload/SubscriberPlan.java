@@ -63,9 +63,9 @@ public record SubscriberPlan(
         return durable.equals(PAUSING) ? Math.max(0, PAUSE_MILLIS - nowMillis % PAUSE_PERIOD_MILLIS) : 0;
     }
 
-    /** Whether new messages must arrive in ascending order. A message that was prefetched for another member may come later. */
-    public boolean isOrdered() {
-        return !isGroup() || maxInFlight > DeliveryPath.SMALL_WINDOW_MAX;
+    /** Whether this subscriber may get messages that were prefetched for another member of its group. */
+    public boolean hasGroupPrefetch() {
+        return isGroup() && maxInFlight <= DeliveryPath.SMALL_WINDOW_MAX;
     }
 
     /** Whether this is a member of the queue group that also has members of JetStream. */

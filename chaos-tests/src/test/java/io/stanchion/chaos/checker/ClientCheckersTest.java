@@ -68,22 +68,27 @@ class ClientCheckersTest {
     }
 
     @Test
-    void shouldAllowLateNewMessagesOnlyInQueueGroupsWithPrefetch() {
-        assertThat(checkMemberThatGets(16, 2, 1)).isEmpty();
-        assertThat(checkMemberThatGets(17, 2, 1)).hasSize(1);
-        assertThat(checkMemberThatGets(16, 2, 2))
-                .as("a repeat without the flag")
-                .hasSize(1);
+    void shouldFindALateOrRepeatedMessageWithoutTheFlagInAnyQueueGroup() {
+        assertThat(checkMemberThatGets(16, 2, 1, false)).hasSize(1);
+        assertThat(checkMemberThatGets(17, 2, 1, false)).hasSize(1);
+        assertThat(checkMemberThatGets(16, 2, 2, false)).hasSize(1);
     }
 
-    private static List<Finding> checkMemberThatGets(int window, long first, long second) {
+    @Test
+    void shouldAllowAFlaggedFirstDeliveryOnlyAfterALaterMessageInAQueueGroupWithPrefetch() {
+        assertThat(checkMemberThatGets(16, 2, 1, true)).isEmpty();
+        assertThat(checkMemberThatGets(17, 2, 1, true)).hasSize(1);
+        assertThat(checkMemberThatGets(16, 1, 2, true)).hasSize(1);
+    }
+
+    private static List<Finding> checkMemberThatGets(int window, long first, long second, boolean isSecondFlagged) {
         CheckerInputFixture round = new CheckerInputFixture();
         SubscriberPlan plan = new SubscriberPlan(
                 "member", CheckerInputFixture.CHANNEL, "", "pool", SubscriberPlan.Start.ALL, window, 2, 0);
         round.events.add(CheckerInputFixture.event(11, Phase.INVOKE, Action.SUBSCRIBE, 8, "member#1")
                 .withNote(plan.write()));
         round.events.add(CheckerInputFixture.delivery(12, "member#1", first, first, false));
-        round.events.add(CheckerInputFixture.delivery(13, "member#1", second, second, false));
+        round.events.add(CheckerInputFixture.delivery(13, "member#1", second, second, isSecondFlagged));
         return round.checkedBy(new RedeliveredFlag());
     }
 

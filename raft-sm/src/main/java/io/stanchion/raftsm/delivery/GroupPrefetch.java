@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each buffer gets other messages, so the group's position moves when a message is prefetched. An unsettled message up to
  * that position is in exactly one place: pending at a member, in the buffer of a member, or unassigned. Unassigned messages
  * were recalled, or were prefetched by an earlier leader. They go to the next members with credit, before any new message.
+ *
+ * <p>Programs may expect that messages without the redelivered flag arrive in ascending order. So a recalled message 5 is flagged
+ * for a member that has received 67. A recall is no failed delivery, and does not count towards dead letters.
  */
 final class GroupPrefetch {
     /** A member that needs longer for a message gains little from prefetch, and would delay the messages in its buffer. */
@@ -79,7 +82,8 @@ final class GroupPrefetch {
             long count = selection.membersWithCredit == 1 ? member.credit() : Math.min(run, member.credit());
             long last = Math.min(range.last(), range.first() + count - 1);
             unassigned.remove(range.first(), last);
-            consumer.deliver(member, consumer.deliveredNow(member, range.first(), last, range.redeliveries()));
+            int redeliveries = range.first() < member.highestDelivered ? 1 : range.redeliveries();
+            consumer.deliver(member, consumer.deliveredNow(member, range.first(), last, redeliveries));
         }
     }
 
@@ -150,7 +154,10 @@ final class GroupPrefetch {
         if (prefetch != null) {
             member.prefetch = null;
             prefetch.recall();
-            prefetch.abandon().forEach(range -> addMaybeDelivered(range.first(), range.last()));
+            for (Range range : prefetch.abandon()) {
+                addMaybeDelivered(range.first(), range.last());
+                member.highestDelivered = Math.max(member.highestDelivered, range.last());
+            }
         }
     }
 
@@ -186,7 +193,7 @@ final class GroupPrefetch {
         for (Range range : prefetch.abandoned()) {
             for (long sequence = Math.max(range.first(), last + 1); sequence <= range.last(); sequence++) {
                 if (unassigned.remove(sequence, sequence) > 0) {
-                    unassigned.add(range.part(sequence, sequence)); // needs no flag after all
+                    unassigned.add(range.part(sequence, sequence)); // was not delivered after all
                 }
             }
         }

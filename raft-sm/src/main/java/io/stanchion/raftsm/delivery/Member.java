@@ -28,6 +28,9 @@ final class Member {
     /** The client has the subscribe response, and {@code StartDelivery} may not be applied yet. */
     boolean isAnswered;
 
+    /** The highest sequence that it may have received from this leader. */
+    long highestDelivered;
+
     /** Its prefetch buffer in a queue group; null if it has none. */
     @Nullable
     MemberPrefetch prefetch;
@@ -100,6 +103,7 @@ final class Member {
 
     void addPending(PendingMessages.Range delivered, long nowNanos) {
         acks.onDelivered(nowNanos);
+        highestDelivered = Math.max(highestDelivered, delivered.last());
         if (consumer.group != null || delivered.redeliveries() > 0) {
             pending.add(delivered);
         } else {

@@ -130,20 +130,34 @@ class GroupPrefetchTest {
         idleSecondMember();
         leader.prefetchReports().onMemberProgress(buffers.get(1L), 4, true);
 
-        assertThat(takeCalls()).containsExactly("2 gets 5");
+        assertThat(takeCalls()).containsExactly("2 gets 5 flagged");
+    }
+
+    @Test
+    void shouldFlagARecalledMessageOnlyForAMemberThatHasReceivedALaterOne() {
+        prefetchForFirstMember();
+        idleSecondMember();
+
+        leader.prefetchReports().onMemberProgress(buffers.get(1L), 3, true);
+        acknowledge(1, 3);
+
+        assertThat(takeCalls()).containsExactly("2 gets 4 flagged", "1 gets 5");
     }
 
     @Test
     void shouldFlagRecalledMessagesUntilTheirNodeAnswers() {
         prefetchForFirstMember();
-        idleSecondMember();
+        now += MemberPrefetch.HOLD_NANOS;
+        leader.expire(1);
+
         now += MemberPrefetch.RECALL_TIMEOUT_NANOS;
         leader.expire(1);
+        acknowledge(2, 2);
         leader.prefetchReports().onMemberProgress(buffers.get(1L), 5, true);
         acknowledge(2, 4);
         acknowledge(2, 5);
 
-        assertThat(takeCalls()).containsExactly("2 gets 4 flagged", "2 gets 5 flagged", "2 gets 6");
+        assertThat(takeCalls()).containsExactly("1 closes", "2 gets 4 flagged", "2 gets 5 flagged", "2 gets 6");
     }
 
     @Test

@@ -129,7 +129,10 @@ class GroupPrefetchSimulationTest {
         final BitSet seen = new BitSet();
         final List<Integer> firstArrivals = new ArrayList<>();
         private final BitSet seenUnflagged = new BitSet();
+
+        /** Flagged deliveries, except first ones that reach their member after a later message. */
         int flagged;
+
         int published;
 
         History(long seed) {
@@ -145,17 +148,25 @@ class GroupPrefetchSimulationTest {
         void join(int count, int ackWaitSeconds) {
             for (int i = 0; i < count; i++) {
                 int window = pick(i == 0 ? List.of(1, 2, 16) : List.of(1, 1, 1, 2, 4, 16, 20));
-                members.add(new SimulatedSubscriber(cluster, random, window, ackWaitSeconds, i + "-", this::onMessage));
+                int index = members.size();
+                members.add(new SimulatedSubscriber(
+                        cluster,
+                        random,
+                        window,
+                        ackWaitSeconds,
+                        i + "-",
+                        message -> onMessage(members.get(index), message)));
             }
             for (int i = 0; i < 100; i++) {
                 step(20 * MILLI); // a leader that finds messages when its term begins flags some of them
             }
         }
 
-        private void onMessage(MsgProto message) {
+        private void onMessage(SimulatedSubscriber member, MsgProto message) {
             int sequence = (int) message.getSequence();
             if (message.getRedelivered()) {
-                flagged++;
+                boolean isRecalled = !seen.get(sequence) && member.hasReceivedLaterThan(sequence);
+                flagged += isRecalled ? 0 : 1;
             } else if (seenUnflagged.get(sequence)) {
                 throw new AssertionError("message " + sequence + " has come twice without the redelivered flag");
             } else {

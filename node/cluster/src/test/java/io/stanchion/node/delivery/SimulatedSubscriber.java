@@ -29,7 +29,7 @@ import java.util.function.IntPredicate;
 
 /**
  * The client of a durable subscription, or a member of a durable queue group, in a {@link SimulatedCluster}. It fails if a message that it
- * has seen comes again without the flag.
+ * has seen comes again without the flag, or if messages without the flag do not ascend.
  */
 final class SimulatedSubscriber {
     static final String CLIENT = "me";
@@ -66,6 +66,11 @@ final class SimulatedSubscriber {
 
     /** Connections that the client has given up, and that their nodes still take for open. */
     private final List<Socket> halfOpen = new ArrayList<>();
+
+    /** The highest sequences that the present subscription has received: of all messages, and of those without the flag. */
+    private long highest;
+
+    private long highestUnflagged;
 
     private int unacknowledgedMax;
     private Socket socket;
@@ -159,8 +164,14 @@ final class SimulatedSubscriber {
             if (seenUnflagged.get(sequence) || (seen.get(sequence) && !forwarded.get(sequence))) {
                 throw new AssertionError("message " + sequence + " has come again without the redelivered flag");
             }
+            if (sequence < highestUnflagged) {
+                throw new AssertionError("message " + sequence + " has come after " + highestUnflagged
+                        + " without the redelivered flag");
+            }
+            highestUnflagged = sequence;
             seenUnflagged.set(sequence);
         }
+        highest = Math.max(highest, sequence);
         seen.set(sequence);
         if (!rejects.test(sequence) && (omitsOneIn == 0 || random.nextInt(omitsOneIn) > 0)) {
             unacknowledged.add(message.getSequence());
@@ -171,6 +182,10 @@ final class SimulatedSubscriber {
     /** Whether it has ever had more messages to acknowledge than its window allows. */
     boolean hasExceededWindow() {
         return unacknowledgedMax > window;
+    }
+
+    boolean hasReceivedLaterThan(long sequence) {
+        return highest > sequence;
     }
 
     /** How many different messages have arrived. */
@@ -248,6 +263,8 @@ final class SimulatedSubscriber {
 
     private void subscribe() {
         life++;
+        highest = 0;
+        highestUnflagged = 0;
         unacknowledged.clear();
         if (offlineUntil == 0 && socket.isNodeAlive()) {
             socket.listen(inbox());
