@@ -50,7 +50,7 @@ class AutoConfigurationIT extends AutoConfigurationTestBase {
     }
 
     @Test
-    void shouldStopASecondClusterThatWasFoundedWhileTheFirstWasDown() throws Exception {
+    void shouldStopASecondClusterWhenItMeetsOneMemberOfTheFirst() throws Exception {
         startThree("node_id: a", "node_id: b", "node_id: c");
         stopAll();
         a.loseDisk();
@@ -58,9 +58,9 @@ class AutoConfigurationIT extends AutoConfigurationTestBase {
         awaitCluster(a);
 
         b.start("node_id: b", a);
-        c.start("node_id: c", a);
 
         await().until(() -> a.failure, failure -> failure.contains("is of a second cluster"));
+        c.start("node_id: c", a);
         a.kill();
         a.loseDisk();
         a.start(FOUNDER + ", node_id: a", b, c);

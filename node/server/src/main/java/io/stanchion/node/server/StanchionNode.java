@@ -355,6 +355,9 @@ public final class StanchionNode implements AutoCloseable {
      */
     public void drain(DrainDeadline drainDeadline) throws InterruptedException {
         healthCheck.markStopping();
+        if (member.discovery().hasGivenWay()) {
+            return; // messages that were acknowledged during the grace period would be missing in the other cluster
+        }
         system.onLameDuck();
         linkAssigner.handOver();
         serverLinks.becomeLameDuck();

@@ -59,6 +59,7 @@ public final class Discovery implements AutoCloseable {
     private long polls;
     private String foreignGroupId = "";
     private boolean isStopped;
+    private boolean hasGivenWay;
 
     /**
      * The connections to the other nodes.
@@ -209,6 +210,7 @@ public final class Discovery implements AutoCloseable {
                 .setDirectoryId(data.directoryId())
                 .setGroupId(cluster.groupId())
                 .setCandidate(isCandidate())
+                .setEstablished(!isNewcomer())
                 .addAllMembers(toProto(members.isEmpty() && !isOn() ? configured : members))
                 .setLeader(raft.leader())
                 .addAllContacts(sightings.recent(System.nanoTime()).stream()
@@ -294,6 +296,10 @@ public final class Discovery implements AutoCloseable {
             data.renewRaftId(self.toString()); // an earlier cluster may have had a member with this node ID
             cluster.found(self.withRaftId(data.raftId()));
             log.info("found no cluster, so this node founds one");
+            if (settings.nodesExpected() == 0 && nodesExpected() == 1) {
+                log.warn("this node serves clients alone; if a cluster with this ID exists and is down, it will lack"
+                        + " their messages. Set -cluster_bootstrap_expect to the number of nodes to prevent that");
+            }
         }
         return obstacle;
     }
@@ -363,7 +369,7 @@ public final class Discovery implements AutoCloseable {
      */
     public synchronized boolean mayResumeAlone() throws IOException {
         if (cluster.groupId().isEmpty()) {
-            cluster.found(self.withRaftId(data.raftId()));
+            cluster.foundRestored(self.withRaftId(data.raftId()));
         }
         // Without seeds, other nodes need time to call or to announce themselves.
         boolean hasLooked =
@@ -381,15 +387,22 @@ public final class Discovery implements AutoCloseable {
             }
             if (SecondCluster.givesWay(own, other)) {
                 isStopped = true;
+                hasGivenWay = true;
                 SecondCluster.mark(data.root(), other);
                 events.onRestart("another cluster has the same ID"); // the next start is refused
             } else if (!foreignGroupId.equals(other.getGroupId())) {
                 foreignGroupId = other.getGroupId();
                 log.warn(
-                        "{} belongs to a second cluster with this ID; when both have a leader, the smaller one stops",
+                        "{} belongs to another cluster with this ID, and the two are never merged; stop the nodes of the"
+                                + " cluster that is not wanted, and move their data directories away",
                         Sightings.nameOf(other));
             }
         }
+    }
+
+    /** Whether this node has met another cluster that continues instead of its own. It must serve no client any more. */
+    public synchronized boolean hasGivenWay() {
+        return hasGivenWay;
     }
 
     /** After this call nothing is written to the data directory. */

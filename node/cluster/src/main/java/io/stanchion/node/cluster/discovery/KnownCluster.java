@@ -16,6 +16,7 @@ import java.util.function.Predicate;
  */
 final class KnownCluster {
     private static final int RANDOM_CHARACTERS = 8;
+    private static final String RESTORED = "-restored";
 
     private final Path directory;
     private final Consumer<List<GroupMember>> onChange;
@@ -35,9 +36,21 @@ final class KnownCluster {
 
     /** Begins a cluster of one, under a new group ID. */
     void found(GroupMember self) throws IOException {
-        String groupId = Instant.now().getEpochSecond() + "-"
+        store(new DiscoveryFile(newGroupId(), List.of(self)));
+    }
+
+    /** As {@link #found}, for a node that has data already. */
+    void foundRestored(GroupMember self) throws IOException {
+        store(new DiscoveryFile(newGroupId() + RESTORED, List.of(self)));
+    }
+
+    static boolean isRestored(String groupId) {
+        return groupId.endsWith(RESTORED);
+    }
+
+    private static String newGroupId() {
+        return Instant.now().getEpochSecond() + "-"
                 + UUID.randomUUID().toString().substring(0, RANDOM_CHARACTERS);
-        store(new DiscoveryFile(groupId, List.of(self)));
     }
 
     /** Takes the cluster and the members that a leader has reported. */

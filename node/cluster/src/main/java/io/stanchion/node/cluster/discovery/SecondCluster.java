@@ -6,6 +6,7 @@ import io.stanchion.proto.peer.NodeReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -15,6 +16,11 @@ import java.util.stream.Collectors;
  */
 final class SecondCluster {
     private static final String MARK = "second-cluster";
+    private static final Comparator<NodeReport> OLDEST_FIRST = Comparator.comparing(NodeReport::getGroupId);
+
+    /** The first cluster continues. A single node never stops several: it may be forgotten, or seem older because its clock is behind. */
+    private static final Comparator<NodeReport> PRECEDENCE =
+            Comparator.comparing(SecondCluster::isAlone).thenComparing(OLDEST_FIRST);
 
     private SecondCluster() {}
 
@@ -29,14 +35,22 @@ final class SecondCluster {
     }
 
     /**
-     * The smaller cluster gives way, or the younger of two equal ones. A cluster without a leader stops no other: it may be a single forgotten
-     * node.
+     * Whether this node must stop. It does so at the first meeting with a member of an older cluster, although that cluster has no leader yet:
+     * each message that it acknowledged from then on would be lost to the clients when the older cluster is back.
+     *
+     * <p>A restored cluster with several members has replaced the older one on purpose, so a forgotten node of that one does not stop it.
      */
     static boolean givesWay(NodeReport own, NodeReport other) {
-        int larger = Integer.compare(other.getMembersCount(), own.getMembersCount());
-        return areApart(own, other)
-                && !other.getLeader().isEmpty()
-                && (larger > 0 || (larger == 0 && other.getGroupId().compareTo(own.getGroupId()) < 0));
+        if (!areApart(own, other) || PRECEDENCE.compare(own, other) < 0) {
+            return false;
+        }
+        boolean isReplacement = KnownCluster.isRestored(own.getGroupId()) && !isAlone(own);
+        return !other.getLeader().isEmpty()
+                || (other.getEstablished() && OLDEST_FIRST.compare(other, own) < 0 && !isReplacement);
+    }
+
+    private static boolean isAlone(NodeReport report) {
+        return report.getMembersCount() == 1;
     }
 
     /** Records that this node has given way to the cluster of another one. */

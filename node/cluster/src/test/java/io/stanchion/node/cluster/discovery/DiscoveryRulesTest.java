@@ -46,11 +46,27 @@ class DiscoveryRulesTest {
             1 | a   | 2 | x     | x  | false
             1 | a   | 1 | x y z | x  | false
             1 | a   | '' | a y z | y | false
+            2 | a     | 1 | x y z     | '' | true
+            2 | a b   | 1 | x y z     | '' | true
+            2 | a b c | 1 | x y z     | '' | true
+            2 | a b c | 1 | x y       | '' | true
+            1 | a b   | 2 | x y z     | x  | false
+            2-restored | a   | 1 | x y z | '' | true
+            2-restored | a b | 1 | x y z | '' | false
+            2-restored | a b | 1 | x y z | x  | true
             """)
-    void shouldGiveWayOnlyToALargerOrOlderClusterWithALeader(
+    void shouldGiveWayToAnOlderClusterUnlessThatIsASingleNodeBesideSeveral(
             String group, String members, String otherGroup, String others, String leader, boolean givesWay) {
         assertThat(SecondCluster.givesWay(cluster(group, members, ""), cluster(otherGroup, others, leader)))
                 .isEqualTo(givesWay);
+    }
+
+    @Test
+    void shouldNotGiveWayToAnEmptyNodeThatReportsItsListOfPeers() {
+        NodeReport empty =
+                cluster("", "x y z", "").toBuilder().setEstablished(false).build();
+
+        assertThat(SecondCluster.givesWay(cluster("1", "a b c", "a"), empty)).isFalse();
     }
 
     @Test
@@ -101,7 +117,8 @@ class DiscoveryRulesTest {
     }
 
     private static NodeReport cluster(String groupId, String raftIds, String leader) {
-        NodeReport.Builder report = NodeReport.newBuilder().setGroupId(groupId).setLeader(leader);
+        NodeReport.Builder report =
+                NodeReport.newBuilder().setGroupId(groupId).setLeader(leader).setEstablished(true);
         for (String raftId : raftIds.split(" ", -1)) {
             report.addMembers(Member.newBuilder().setRaftId(raftId));
         }
