@@ -59,6 +59,7 @@ final class ReplicaBackups implements BackupSource {
                 .setNodeId(data.nodeId())
                 .setDirectoryId(data.directoryId())
                 .setVersion(Program.VERSION)
+                .setFoundedNanos(machine.view().foundedNanos())
                 .setEncrypted(!data.keyCheck().isEmpty())
                 .setTimeMillis(System.currentTimeMillis())
                 .build();

@@ -14,7 +14,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -123,8 +125,8 @@ public final class BackupDirectory implements AutoCloseable {
     }
 
     /**
-     * All backups, in the order of the log, whatever the clocks of the nodes said. A cluster that was restored from one of them has later
-     * terms.
+     * All backups. Those of one log are in its order, whatever the clocks of the nodes said. A cluster that was restored or founded again has
+     * another log, whose backups follow.
      *
      * @throws IOException also if the manifest of a backup is corrupt
      */
@@ -140,7 +142,9 @@ public final class BackupDirectory implements AutoCloseable {
                         e);
             }
         }
-        found.sort(Comparator.comparing(Manifest::position).thenComparing(Manifest::time));
+        found.sort(Comparator.comparingLong((Manifest backup) -> backup.source().foundedNanos())
+                .thenComparing(Manifest::position)
+                .thenComparing(Manifest::time));
         return found;
     }
 
@@ -226,13 +230,15 @@ public final class BackupDirectory implements AutoCloseable {
      * Deletes the oldest backups, and all files that no backup refers to.
      *
      * @param kept how many of the latest backups are kept
-     * @param made the newest backup, if any; it is kept even if another backup contains more
+     * @param made the newest backup, if any; it is kept even if another backup contains more, and so are {@link #lastOfOtherLogs}
      * @return the backups that were deleted
      */
     public List<Manifest> drop(int kept, @Nullable Manifest made) throws IOException {
         List<Manifest> all = backups();
+        List<Manifest> lastCopies = made == null ? List.of() : lastOfOtherLogs(made);
         List<Manifest> dropped = all.subList(0, Math.max(0, all.size() - kept)).stream()
                 .filter(backup -> made == null || !backup.time().equals(made.time()))
+                .filter(backup -> !lastCopies.contains(backup))
                 .toList();
         for (Manifest old : dropped) {
             Files.delete(manifest(old.time()));
@@ -240,6 +246,17 @@ public final class BackupDirectory implements AutoCloseable {
         DurableFile.syncDirectory(root.resolve(BACKUPS));
         sweep();
         return dropped;
+    }
+
+    /**
+     * The last backup of each log that this backup does not continue. A cluster that has lost its disks and started empty would otherwise
+     * replace the last copy of its messages with empty backups.
+     */
+    public List<Manifest> lastOfOtherLogs(Manifest made) throws IOException {
+        Map<Long, Manifest> lastByLog = new TreeMap<>();
+        backups().forEach(backup -> lastByLog.put(backup.source().foundedNanos(), backup));
+        lastByLog.remove(made.source().foundedNanos());
+        return List.copyOf(lastByLog.values());
     }
 
     private void sweep() throws IOException {

@@ -149,6 +149,7 @@ public final class ClusterBackup {
         Manifest made = new Manifest(
                 new Manifest.Source(
                         clusterId,
+                        origin.getFoundedNanos(),
                         origin.getNodeId(),
                         origin.getDirectoryId(),
                         origin.getVersion(),

@@ -24,10 +24,17 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
     /**
      * Where a backup comes from.
      *
+     * @param foundedNanos when the cluster was founded or last restored; 0 if the node has not said so
      * @param directoryId the ID of the data directory of the node
      * @param version the version of the program
      */
-    public record Source(String clusterId, String nodeId, String directoryId, String version, boolean isEncrypted) {}
+    public record Source(
+            String clusterId,
+            long foundedNanos,
+            String nodeId,
+            String directoryId,
+            String version,
+            boolean isEncrypted) {}
 
     /** The contents of the backup; -1 if it is encrypted and was not inspected. */
     public record Totals(long channels, long messages, long streams, long streamMessages) {
@@ -51,6 +58,7 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
         List<String> lines = new ArrayList<>();
         lines.add(TITLE);
         lines.add("cluster_id " + source.clusterId);
+        lines.add("founded " + source.foundedNanos);
         lines.add("node_id " + source.nodeId);
         lines.add("directory_id " + source.directoryId);
         lines.add("version " + source.version);
@@ -98,6 +106,7 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
         return new Manifest(
                 new Source(
                         value(values, "cluster_id"),
+                        Long.parseLong(values.getOrDefault("founded", "0")),
                         value(values, "node_id"),
                         value(values, "directory_id"),
                         value(values, "version"),

@@ -98,6 +98,7 @@ public final class BackupCommand implements Callable<Integer> {
                 }
                 report(connection, seen.getClusterId());
                 printDropped(dir.drop(kept, result.backup()));
+                dir.lastOfOtherLogs(result.backup()).forEach(this::printKept);
             }
             return true;
         });
@@ -111,6 +112,11 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (IOException e) {
             commandLine().getErr().println("The backup is stored, but the metrics will not show it: " + e.getMessage());
         }
+    }
+
+    private void printKept(Manifest earlier) {
+        out().println("kept the backup of " + earlier.time() + ", the last one before the cluster was restored or began"
+                + " empty; only \"stanchion backup drop\" deletes it");
     }
 
     private void printDropped(List<Manifest> dropped) {

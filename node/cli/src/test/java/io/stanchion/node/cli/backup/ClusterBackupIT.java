@@ -68,6 +68,27 @@ class ClusterBackupIT {
     }
 
     @Test
+    void shouldKeepTheLastBackupOfAClusterThatHasSinceBegunEmpty() throws IOException {
+        replica.backUp(backups);
+        replica.open("bob");
+        Manifest lastOfLost = replica.backUp(backups).backup();
+
+        try (StoredReplica successor = new StoredReplica(directory.resolve("new disk"));
+                BackupDirectory dir = BackupDirectory.openToWrite(backups)) {
+            successor.directoryId = "second disk";
+            successor.foundedNanos = 2;
+            for (String client : List.of("x", "y", "z")) {
+                successor.open(client);
+                Manifest made = successor.backUp(dir).backup();
+                dir.drop(1, made);
+
+                assertThat(dir.backups()).containsExactly(lastOfLost, made);
+            }
+            assertThat(dir.drop(1, null)).containsExactly(lastOfLost);
+        }
+    }
+
+    @Test
     void shouldCopyOnlyTablesThatEarlierBackupsDoNotHave() throws IOException, InterruptedException {
         ClusterBackup.Result first = replica.backUp(backups);
         replica.open("bob");

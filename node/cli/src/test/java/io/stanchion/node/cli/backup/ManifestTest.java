@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ManifestTest {
     private static final Manifest BACKUP = new Manifest(
-            new Manifest.Source("orders", "b", "4711", "0.1.0", true),
+            new Manifest.Source("orders", 42, "b", "4711", "0.1.0", true),
             Instant.parse("2026-03-01T12:00:00Z"),
             new LogPosition(3, 99),
             Manifest.Totals.UNKNOWN,

@@ -33,6 +33,7 @@ final class StoredReplica implements BackupSource, AutoCloseable {
     final AtomicInteger partsLeft = new AtomicInteger(Integer.MAX_VALUE);
 
     volatile String directoryId = "first disk";
+    volatile long foundedNanos = 1;
     private final Encryption encryption;
     private final Store store;
     private final MachineState state;
@@ -116,6 +117,7 @@ final class StoredReplica implements BackupSource, AutoCloseable {
                 .setNodeId("a")
                 .setDirectoryId(directoryId)
                 .setVersion("1")
+                .setFoundedNanos(foundedNanos)
                 .setEncrypted(encryption.isOn())
                 .setTimeMillis(System.currentTimeMillis())
                 .build();
