@@ -124,6 +124,21 @@ public final class QuarantineDirectory {
         return directory;
     }
 
+    /**
+     * Renames a whole data directory to {@code <name>-quarantined-<time>}, and returns its new path. Only an operator deletes it, because it may
+     * be the last copy of acknowledged messages.
+     */
+    public static Path setAside(Path data, String reason, Instant now) throws IOException {
+        Path directory = data.resolveSibling(data.getFileName() + "-" + DIRECTORY_PREFIX + TIME.format(now));
+        if (Files.exists(directory)) {
+            return setAside(data, reason, now.plusSeconds(1));
+        }
+        DurableFile.replace(data.resolve(REASON), TIME.format(now) + "\n" + reason + "\n");
+        FileOperations.rename(data, directory);
+        DurableFile.syncDirectory(directory.resolveSibling("."));
+        return directory;
+    }
+
     private void deleteOldest() throws IOException {
         List<Path> all = directories();
         for (Path oldest : all.subList(0, Math.max(0, all.size() - KEPT_MAX))) {

@@ -29,7 +29,7 @@ public final class ChangeTracker {
      * The objects that have changed, deleted ones included. They are live objects of the model, so the reader copies what it needs.
      *
      * @param index of the last entry that was applied
-     * @param originNanos see {@link LogOrigin#firstEntryNanos}
+     * @param originNanos see {@link LogOrigin#foundedNanos}
      * @param isComplete whether all objects are listed; then an object that is missing was deleted
      */
     public record Changed(
@@ -63,7 +63,7 @@ public final class ChangeTracker {
     public Changed drain(long index) {
         Changed result = new Changed(
                 index,
-                state.origin().firstEntryNanos(),
+                state.origin().foundedNanos(),
                 isAllChanged,
                 state.patternLimits(),
                 select(Channel.class, state.channels()).stream()

@@ -161,9 +161,12 @@ public final class NodeDatabase {
 
     /** Owned by the mirror's thread. */
     private final class StoreListener implements SqlMirror.Listener {
+        private static final String UNWRITABLE = "the cache can't be written";
+
         private final SqlStore store;
         private final CommitGate gate;
         private boolean hasCommitted;
+        private long lastRecordedIndex;
 
         StoreListener(SqlStore store, CommitGate gate) {
             this.store = store;
@@ -171,7 +174,16 @@ public final class NodeDatabase {
         }
 
         @Override
-        public void onCommitted(long index) {
+        public void onCommitted(long index, long recordedIndex) {
+            try {
+                if (!hasCommitted || recordedIndex != lastRecordedIndex) {
+                    lastRecordedIndex = recordedIndex;
+                    store.onCommitted(recordedIndex);
+                }
+            } catch (IOException e) {
+                events.onFault(UNWRITABLE, e);
+                return;
+            }
             if (!hasCommitted) {
                 hasCommitted = true;
                 setCacheValid(true);
@@ -194,7 +206,7 @@ public final class NodeDatabase {
             try {
                 store.setCacheValid(isValid);
             } catch (IOException e) {
-                events.onFault("the cache can't be written", e);
+                events.onFault(UNWRITABLE, e);
             }
         }
     }

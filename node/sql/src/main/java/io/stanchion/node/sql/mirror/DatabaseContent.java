@@ -19,6 +19,9 @@ public final class DatabaseContent {
             + " (SELECT timestamp FROM Messages m WHERE m.id = c.id ORDER BY seq DESC LIMIT 1)"
             + " FROM Channels c";
 
+    /** For one query, so that it stays within the timeout of the connection. */
+    private static final int COUNTED_MESSAGES_MAX = 100_000;
+
     private final Map<Integer, StoredChannel> channels = new HashMap<>();
     private final List<StoredChannel> deleted = new ArrayList<>();
     private int lastId;
@@ -95,6 +98,21 @@ public final class DatabaseContent {
      */
     public long checksum() {
         return channels.values().stream().mapToLong(StoredChannel::checksum).sum();
+    }
+
+    /** Whether messages are missing between the first and the last one of a channel. Unlike the summary, this scans all messages. */
+    public boolean hasGaps(SqlConnection connection) throws SQLException {
+        for (StoredChannel channel : channels.values()) {
+            for (long first = channel.first; first <= channel.last; first += COUNTED_MESSAGES_MAX) {
+                long end = Math.min(channel.last + 1, first + COUNTED_MESSAGES_MAX);
+                String sql = "SELECT COUNT(*) FROM Messages WHERE id = " + channel.id + " AND seq >= " + first
+                        + " AND seq < " + end;
+                if (connection.list(sql, row -> row.getLong(1)).get(0) < end - first) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     Collection<StoredChannel> channels() {

@@ -25,6 +25,7 @@ final class MirrorSession {
     private final Backlog backlog;
     private final long writerId;
     private long logIndex;
+    private long checksum;
     private long contactNanos = System.nanoTime();
     private boolean hasWarnedOfName;
 
@@ -43,6 +44,7 @@ final class MirrorSession {
         feed.reset();
         feed.drainTo(backlog::add);
         WriterClaim.Granted granted = claim.claim(connection, backlog);
+        checksum = granted.content().checksum();
         writer.begin(granted.content(), granted.channels());
         writerId = granted.writer();
         logIndex = granted.logIndex();
@@ -83,6 +85,11 @@ final class MirrorSession {
         return backlog.index;
     }
 
+    /** The entry that the database names as its last. Entries that change no row do not advance it. */
+    long recordedIndex() {
+        return logIndex;
+    }
+
     /** Whether the database has committed all changes up to {@link #index}. */
     boolean isInSync() {
         return backlog.isEmpty();
@@ -100,14 +107,16 @@ final class MirrorSession {
             logIndex = isInSync() ? backlog.index : logIndex;
             commit();
         } else if (System.nanoTime() - contactNanos > PROBE_NANOS) {
-            connection.forEach("SELECT 1", row -> {}); // notices an outage before a publisher does
+            new MirrorTables(connection).probe(checksum); // notices an outage before a publisher does
             connection.commit();
             contactNanos = System.nanoTime();
         }
     }
 
     private void commit() throws SQLException {
-        new MirrorTables(connection).fence(target, writerId, logIndex, writer.checksum());
+        long formerChecksum = checksum;
+        checksum = writer.checksum();
+        new MirrorTables(connection).fence(target, writerId, formerChecksum, logIndex, checksum);
         connection.commit();
         contactNanos = System.nanoTime();
     }

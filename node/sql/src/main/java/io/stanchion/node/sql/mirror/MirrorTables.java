@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The two tables that the mirror adds to the schema; nats-streaming-server ignores them. StanchionMirror has one row, which says who writes
+ * The tables that the mirror adds to the schema; nats-streaming-server ignores them. StanchionMirror has one row, which says who writes
  * the database. StanchionChannels tells a channel from an earlier one of the same name. Both also keep the limits that administrators have set.
- * Only {@link #create} commits.
+ * A store also has StanchionHistory, with the last commit of each earlier origin. Only the methods that create tables commit.
  */
 public final class MirrorTables {
+    private static final String FENCED = "another server has become its writer, or it was restored from a dump";
+
     private final SqlConnection connection;
 
     /**
@@ -43,6 +45,11 @@ public final class MirrorTables {
                 "id INTEGER PRIMARY KEY, origin BIGINT, term BIGINT, writer BIGINT, logindex BIGINT, checksum BIGINT, "
                         + limits);
         create("StanchionChannels", "id INTEGER PRIMARY KEY, channel BIGINT, " + limits);
+    }
+
+    /** Creates the table that only a store needs, if it is missing. */
+    public void createHistory() throws SQLException {
+        create("StanchionHistory", "id BIGINT, logindex BIGINT");
     }
 
     /** "IF NOT EXISTS" would need the privilege to create tables even if the table exists. */
@@ -88,6 +95,22 @@ public final class MirrorTables {
         write("UPDATE StanchionMirror SET origin = ?, term = ?, writer = ?, logindex = ?, checksum = ?", state);
     }
 
+    /** Records where an origin has ended, before its state is replaced. */
+    public void addToHistory(State last) throws SQLException {
+        connection.update("INSERT INTO StanchionHistory (id, logindex) VALUES (?, ?)", last.origin, last.logIndex);
+    }
+
+    public void clearHistory() throws SQLException {
+        connection.update("DELETE FROM StanchionHistory");
+    }
+
+    /** Whether the database has had the changes of this origin up to this entry. A dump from before that commit has not. */
+    public boolean hasReached(long origin, long logIndex) throws SQLException {
+        String sql = "SELECT logindex FROM StanchionMirror WHERE origin = " + origin
+                + " UNION SELECT logindex FROM StanchionHistory WHERE id = " + origin;
+        return connection.list(sql, row -> row.getLong(1)).stream().anyMatch(reached -> reached >= logIndex);
+    }
+
     private void write(String sql, State state) throws SQLException {
         connection.update(sql, state.origin, state.term, state.writer, state.logIndex, state.checksum);
     }
@@ -95,20 +118,35 @@ public final class MirrorTables {
     /**
      * The last statement of each transaction: records the progress, if this writer may still write. The rows that decide this stay locked
      * until the commit.
+     *
+     * @param formerChecksum as this writer has left it. A dump that is restored under an open connection names the same writer, and
+     *     continuing on it would leave a gap
      */
-    void fence(MirrorTarget target, long writer, long logIndex, long checksum) throws SQLException {
-        String sql = "UPDATE StanchionMirror SET logindex = ?, checksum = ? WHERE id = 1 AND writer = ?";
+    void fence(MirrorTarget target, long writer, long formerChecksum, long logIndex, long checksum)
+            throws SQLException {
+        String sql =
+                "UPDATE StanchionMirror SET logindex = ?, checksum = ? WHERE id = 1 AND writer = ? AND checksum = ?";
         MirrorTarget.Store store = target.store();
         int rows = store == null
-                ? connection.update(sql, logIndex, checksum, writer)
+                ? connection.update(sql, logIndex, checksum, writer, formerChecksum)
                 : connection.update(
                         sql + " AND EXISTS (SELECT 1 FROM StoreLock WHERE id = ? FOR UPDATE)",
                         logIndex,
                         checksum,
                         writer,
+                        formerChecksum,
                         store.lockId());
         if (rows == 0) {
-            throw new SQLException("another server has become its writer");
+            throw new SQLException(FENCED);
+        }
+    }
+
+    /** Checks, without writing, that the database is as the writer has left it. */
+    void probe(long checksum) throws SQLException {
+        if (!connection
+                .list("SELECT checksum FROM StanchionMirror", row -> row.getLong(1))
+                .contains(checksum)) {
+            throw new SQLException(FENCED);
         }
     }
 

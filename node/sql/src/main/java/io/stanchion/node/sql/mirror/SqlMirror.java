@@ -60,14 +60,18 @@ public final class SqlMirror implements AutoCloseable {
     public interface Listener {
         Listener NONE = new Listener() {
             @Override
-            public void onCommitted(long index) {}
+            public void onCommitted(long index, long recordedIndex) {}
 
             @Override
             public void onConflict(String reason) {}
         };
 
-        /** The database has the changes of all entries up to this one. */
-        void onCommitted(long index);
+        /**
+         * The database has the changes of all entries up to {@code index}.
+         *
+         * @param recordedIndex see {@link MirrorSession#recordedIndex}
+         */
+        void onCommitted(long index, long recordedIndex);
 
         /** The database is not an earlier copy of the state, and is left unchanged. */
         void onConflict(String reason);
@@ -174,7 +178,7 @@ public final class SqlMirror implements AutoCloseable {
             if (session.isInSync()) {
                 syncedNanos = begin;
                 committedIndex = session.index();
-                listener.onCommitted(session.index());
+                listener.onCommitted(session.index(), session.recordedIndex());
             }
             if (!session.hasWork()) {
                 awaitChanges(term, feed, session.index());

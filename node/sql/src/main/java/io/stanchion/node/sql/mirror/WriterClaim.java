@@ -74,7 +74,8 @@ final class WriterClaim {
     private void check(State found, long origin, DatabaseContent content) throws MirrorConflictException {
         boolean isOfThisTerm = found.writer() > firstWriter && found.writer() <= writer;
         if (found.origin() != origin) {
-            throw new MirrorConflictException("is the copy of other data, such as an earlier cluster with this ID");
+            throw new MirrorConflictException(
+                    "is the copy of other data, such as an earlier cluster with this ID, or this one before a restore");
         } else if (!isOfThisTerm && (found.term() >= term || found.logIndex() >= firstIndex)) {
             throw new MirrorConflictException("is ahead of this node: it has entry " + found.logIndex() + " from term "
                     + found.term() + ", and term " + term + " began at entry " + firstIndex);
@@ -100,7 +101,7 @@ final class WriterClaim {
         return matched;
     }
 
-    /** A cluster that was restored from a backup gives the same sequences to other messages. Their timestamps tell them apart. */
+    /** A node that was started from an old copy of its directory gives the same sequences to other messages. Their timestamps tell them apart. */
     private boolean isEarlierCopy(StoredChannel stored, ChannelChange channel) {
         if (!stored.name.equals(channel.name()) || stored.last > channel.last()) {
             return false;

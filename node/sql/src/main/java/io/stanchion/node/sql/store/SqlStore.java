@@ -10,6 +10,7 @@ import io.stanchion.node.sql.mirror.MirrorTables;
 import io.stanchion.node.sql.mirror.MirrorTables.State;
 import io.stanchion.node.sql.mirror.MirrorTarget;
 import io.stanchion.node.sql.mirror.SqlConnection;
+import io.stanchion.node.sql.store.CacheDirectory.Position;
 import io.stanchion.node.sql.transfer.DirectoryLoader;
 import io.stanchion.node.storage.StoreLock;
 import io.stanchion.raftsm.command.Command;
@@ -167,6 +168,8 @@ public final class SqlStore implements StoreLock {
 
     private Prepared prepare(CacheDirectory cache) throws SQLException, IOException, InterruptedException {
         Optional<State> found;
+        boolean isReusable;
+        String loss;
         long checksum;
         DatabaseCapacity capacity;
         List<Command> limits;
@@ -174,25 +177,72 @@ public final class SqlStore implements StoreLock {
             checkTables(connection);
             MirrorTables tables = new MirrorTables(connection);
             tables.create();
+            tables.createHistory();
             found = tables.lockState();
-            checksum = DatabaseContent.scan(connection).checksum();
+            DatabaseContent content = DatabaseContent.scan(connection);
+            checksum = content.checksum();
+            isReusable = found.isPresent()
+                    && found.get().checksum() == checksum
+                    && cache.isCacheOf(found.get().origin());
+            loss = cache.hasData() ? possibleLoss(cache, tables, checksum) : "";
+            if (loss.isEmpty() && cache.hasData() && !isReusable && content.hasGaps(connection)) {
+                loss = "has gaps between its messages";
+            }
             capacity = DatabaseCapacity.of(connection);
             limits = limitsIn(tables);
         }
         warnOfSmallColumn(capacity);
-        if (found.isPresent()
-                && found.get().checksum() == checksum
-                && cache.isCacheOf(found.get().origin())) {
-            log.info("STREAM: sql: the cache in {} is up to date", cache.root());
+        if (isReusable) {
+            if (loss.isEmpty()) {
+                log.info("STREAM: sql: the cache in {} is up to date", cache.root());
+            } else {
+                log.warn("STREAM: sql: {} {}; writing what it lacks from {}", source, loss, cache.root());
+            }
             record(new State(origin, found.get().term(), 0, found.get().logIndex(), checksum), false);
             return new Prepared(cache, false, capacity);
+        }
+        if (!loss.isEmpty()) {
+            quarantine(cache, source + " " + loss);
         }
         log.info("STREAM: sql: loading {} into the cache in {}", source, cache.root());
         cache.clear();
         new DirectoryLoader(config, cache.root())
                 .load(source, config.streaming().encryption().passphrase(), limits);
         record(new State(origin, 0, 0, -1, checksum), true);
+        cache.setPosition(new Position(origin, -1));
         return new Prepared(cache, true, capacity);
+    }
+
+    /** Why the database may lack something that was committed through this cache; empty if it has continued from the last such commit. */
+    private static String possibleLoss(CacheDirectory cache, MirrorTables tables, long checksum)
+            throws SQLException, IOException {
+        Optional<Position> committed = cache.position();
+        if (committed.isEmpty()) {
+            return "cannot be compared with the cache, whose last commit is unknown";
+        } else if (tables.lockState()
+                .filter(state -> state.checksum() == checksum)
+                .isEmpty()) {
+            return "was changed or replaced by another program";
+        } else if (!tables.hasReached(committed.get().origin(), committed.get().logIndex())) {
+            return "lacks the last commit of this server, for example because an older dump was restored";
+        }
+        return "";
+    }
+
+    private static void quarantine(CacheDirectory cache, String reason) throws IOException {
+        try {
+            log.warn(
+                    "STREAM: sql: {}. The cache may be the last copy of acknowledged messages, so it is kept in {};"
+                            + " to read them, start a server with store: FILE and that dir, otherwise delete it",
+                    reason,
+                    cache.quarantine(reason));
+        } catch (IOException e) {
+            throw new IOException(
+                    reason + ". The cache " + cache.root()
+                            + " may be the last copy of acknowledged messages, and cannot be" + " renamed: "
+                            + IoErrors.ofWriting(e) + "; move its content away",
+                    e);
+        }
     }
 
     /** Without them, the configured limits would delete messages that an administrator has chosen to keep. */
@@ -217,7 +267,13 @@ public final class SqlStore implements StoreLock {
     private void record(State state, boolean isLoaded) throws SQLException {
         try (SqlConnection connection = SqlConnection.open(source, ANSWER_MILLIS_MAX)) {
             MirrorTables tables = new MirrorTables(connection);
-            if (tables.lockState().isPresent()) {
+            Optional<State> former = tables.lockState();
+            if (former.isPresent() && former.get().checksum() == state.checksum()) {
+                tables.addToHistory(former.get());
+            } else {
+                tables.clearHistory(); // another program may have removed what earlier servers have committed
+            }
+            if (former.isPresent()) {
                 tables.replaceState(state);
             } else {
                 tables.addState(state);
@@ -292,6 +348,11 @@ public final class SqlStore implements StoreLock {
     /** What the mirror needs to write as the owner of this store. */
     public MirrorTarget.Store ownership() {
         return new MirrorTarget.Store(lock.id(), origin);
+    }
+
+    /** Records in the cache that the database has committed the changes up to this entry. */
+    public void onCommitted(long logIndex) throws IOException {
+        prepared().cache.setPosition(new Position(origin, logIndex));
     }
 
     /** Sets whether the next start may use this cache. */
