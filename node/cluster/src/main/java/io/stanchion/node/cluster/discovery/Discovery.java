@@ -287,7 +287,7 @@ public final class Discovery implements AutoCloseable {
             return "";
         } else if (data.stage() == Stage.JOINING) {
             return "waiting for the leader of the cluster that this node has found; to found a new cluster instead,"
-                    + " stop the nodes of the old one, and empty all data directories";
+                    + " stop the nodes of the old one, and move all data directories away";
         } else if (!isCandidate()) {
             return "looking for a cluster " + where() + "; one node needs -cluster_bootstrap, and all the same secret";
         }

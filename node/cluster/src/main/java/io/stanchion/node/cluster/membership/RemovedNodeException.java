@@ -9,7 +9,7 @@ public final class RemovedNodeException extends DataDirectoryException {
 
     RemovedNodeException(Path directory) {
         super("data directory " + directory
-                + " is of a node that was removed from the cluster; empty it, and add the node again with"
+                + " is of a node that was removed from the cluster; move it away, and add the node again with"
                 + " \"stanchion cluster add\"");
     }
 }

@@ -53,7 +53,7 @@ class MembershipMonitorIT extends MembershipFixture {
         assertThat(turns).containsExactly("removed");
         assertThatThrownBy(() -> membership("b", "c").mayVote())
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContaining("was removed from the cluster; empty it");
+                .hasMessageContaining("was removed from the cluster; move it away");
     }
 
     @Test
