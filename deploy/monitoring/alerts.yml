@@ -69,6 +69,15 @@ groups:
             The data of a node differs from that of the majority, or is corrupt; node {{ $labels.instance }} reports it.
             The node replaces its data by itself. Run "stanchion cluster status" to see whether it has, and check its disk.
 
+      - alert: StanchionLostCommits
+        expr: stanchion_lost_commits == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            The cluster continues without entries that node {{ $labels.instance }} knows to be committed. Keep its directories
+            quarantined-*, and read the lost messages with "stanchion recover messages".
+
       - alert: StanchionPartitionOverlap
         expr: stanchion_partition_overlap == 1
         labels:

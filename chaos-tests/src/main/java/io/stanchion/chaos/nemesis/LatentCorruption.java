@@ -9,6 +9,7 @@ import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.OfflineCorruption.Part;
 import io.stanchion.chaos.nemesis.model.FaultDuration;
 import io.stanchion.chaos.nemesis.model.FaultLog;
+import io.stanchion.chaos.nemesis.model.FileCorruption;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.nemesis.model.Targets;

@@ -9,6 +9,7 @@ import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.model.Fault;
 import io.stanchion.chaos.nemesis.model.FaultDuration;
 import io.stanchion.chaos.nemesis.model.FaultLog;
+import io.stanchion.chaos.nemesis.model.FileCorruption;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.nemesis.model.Targets;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Restarts a node with lost data: with an empty directory, an outdated copy, or a corrupt checkpoint from its peers.
@@ -80,13 +82,8 @@ final class LostData {
             cluster.nodes().forEach(NodeProcess::kill);
             Directories.delete(emptied.dataDirectory());
             faults.record("SIGKILL " + leader.id() + ", " + emptied.id() + "; deleted the data of " + emptied.id());
-            emptied.start();
-            behind.forEach(NodeProcess::start);
-            Await.tryUntil(
-                    LIMIT,
-                    () -> emptied.monitor().isUp()
-                            && behind.stream().allMatch(node -> node.monitor().isUp()));
-            FaultDuration.between(4_000, 6_000, random); // more than an election takes
+            runWithoutTheOthers(
+                    Stream.concat(Stream.of(emptied), behind.stream()).toList(), random);
         } finally {
             cluster.nodes().stream().filter(node -> !node.isAlive()).forEach(NodeProcess::start);
             faults.record("started " + leader.id());
@@ -122,17 +119,20 @@ final class LostData {
             Directories.move(copy, rolledBack.dataDirectory());
             faults.record("SIGKILL " + leader.id() + ", " + rolledBack.id() + "; " + rolledBack.id()
                     + " has the data of before");
-            rolledBack.start();
-            behind.forEach(NodeProcess::start);
-            Await.tryUntil(
-                    LIMIT,
-                    () -> rolledBack.monitor().isUp()
-                            && behind.stream().allMatch(node -> node.monitor().isUp()));
-            FaultDuration.between(4_000, 6_000, random); // more than an election takes
+            runWithoutTheOthers(
+                    Stream.concat(Stream.of(rolledBack), behind.stream()).toList(), random);
         } finally {
             cluster.nodes().stream().filter(node -> !node.isAlive()).forEach(NodeProcess::start);
             faults.record("started " + leader.id());
         }
+    }
+
+    /** Starts these nodes, and gives them more time than an election takes. */
+    static void runWithoutTheOthers(List<NodeProcess> nodes, RandomGenerator random) throws InterruptedException {
+        nodes.forEach(NodeProcess::start);
+        Await.tryUntil(
+                LIMIT, () -> nodes.stream().allMatch(node -> node.monitor().isUp()));
+        FaultDuration.between(4_000, 6_000, random);
     }
 
     private static void empty(List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)

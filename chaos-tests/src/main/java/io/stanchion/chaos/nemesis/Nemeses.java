@@ -43,6 +43,7 @@ public final class Nemeses {
         families.put("corrupt files of a running node", LatentCorruption.variants());
         families.put("torn writes", TornWrite.variants());
         families.put("lost or old data directories", LostData.variants());
+        families.put("damage while a follower lags", DamagedVoter.variants());
         families.put("data of another node", List.of(new ForeignDirectory()));
         families.put("membership changes", MembershipChange.variants());
         families.put("lossy networks", LossyNetwork.variants());

@@ -7,6 +7,7 @@ import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.model.FaultLog;
+import io.stanchion.chaos.nemesis.model.FileCorruption;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import io.stanchion.chaos.nemesis.model.Targets;

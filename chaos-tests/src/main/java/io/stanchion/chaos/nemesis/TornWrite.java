@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * for the entry, so it was never confirmed, and the node must recover by itself.
  */
 final class TornWrite {
-    private static final int HEADER_BYTES = 8; // the name and version of the format
+    static final int HEADER_BYTES = 8; // the name and version of the format
     private static final int CHECKSUM_BYTES = 4;
 
     private TornWrite() {}
@@ -57,20 +57,28 @@ final class TornWrite {
     static int appendHalfAnEntry(Path segment, RandomGenerator random) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             long first = HEADER_BYTES;
-            long end = first;
             long length = lengthAt(file, first);
             if (length == 0) {
                 return 0;
             }
-            for (long next = length; next > 0; next = lengthAt(file, end)) {
-                end = file.getFilePointer() + next + CHECKSUM_BYTES;
-            }
+
             byte[] half = new byte[random.nextInt(1, (int) length)];
             file.seek(first);
             file.readFully(half);
-            file.seek(end);
+            file.seek(endOfEntries(segment));
             file.write(half);
             return half.length;
+        }
+    }
+
+    /** The offset behind the last entry of a segment. */
+    static long endOfEntries(Path segment) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "r")) {
+            long end = HEADER_BYTES;
+            for (long length = lengthAt(file, end); length > 0; length = lengthAt(file, end)) {
+                end = file.getFilePointer() + length + CHECKSUM_BYTES;
+            }
+            return end;
         }
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.chaos.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.chaos.nemesis.model.FileCorruption;
 import io.stanchion.chaos.nemesis.model.Nemesis;
 import java.io.IOException;
 import java.nio.file.Files;

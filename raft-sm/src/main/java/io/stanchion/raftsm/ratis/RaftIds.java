@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.ratis;
 
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -15,6 +16,11 @@ public final class RaftIds {
     private static final int ENDING_LENGTH = 8;
 
     private RaftIds() {}
+
+    /** The ID of the Raft group of a cluster, which is also the name of the directory of its log. */
+    public static UUID groupId(String clusterId) {
+        return UUID.nameUUIDFromBytes(("stanchion " + clusterId).getBytes(StandardCharsets.UTF_8));
+    }
 
     /** Creates a peer ID that this node never had. */
     public static String newId(String nodeId) {

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.ratis;
 
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
+import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
 import java.util.List;
 
@@ -28,6 +29,9 @@ public interface RoleListener {
      * @throws RuntimeException if the directory belongs to another process by now
      */
     default void beforeWrite() {}
+
+    /** An entry is about to be applied, or is the last one in the database that was opened. On the apply thread. */
+    default void onCommitted(LogPosition entry) {}
 
     /** The membership has changed. On the apply thread, or on a thread of Ratis. */
     void onMembersChanged();

@@ -16,6 +16,7 @@ import io.stanchion.raftsm.store.Throttle;
 import io.stanchion.raftsm.store.codec.MessageReader;
 import io.stanchion.raftsm.store.stream.StreamReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -77,6 +78,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     private volatile boolean isAnotherLeading;
 
     private volatile boolean isStopping;
+
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** Set between the leader-ready notification of Ratis and the next notification, which contains the term. Owned by the apply thread. */
@@ -110,7 +112,8 @@ public final class StanchionStateMachine extends BaseStateMachine {
         LogPosition position = opened.position();
         try {
             setup.role().onOpened(position.index(), position.index() == area.lastAccepted());
-        } catch (IOException e) {
+            setup.role().onCommitted(position);
+        } catch (IOException | UncheckedIOException e) {
             opened.abandon();
             throw e;
         }
@@ -206,6 +209,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
         }
         try {
             setup.role().beforeWrite();
+            setup.role().onCommitted(new LogPosition(entry.getTerm(), entry.getIndex()));
             long begin = System.nanoTime();
             Replica.Applied applied = running().apply(entry, content(transaction));
             applyDurations.add(System.nanoTime() - begin);
@@ -245,7 +249,9 @@ public final class StanchionStateMachine extends BaseStateMachine {
             return;
         }
         try {
-            running().skip(new LogPosition(term, index));
+            LogPosition position = new LogPosition(term, index);
+            setup.role().onCommitted(position);
+            running().skip(position);
             updateLastAppliedTermIndex(term, index);
             if (isLeaderReady) {
                 isLeaderReady = false;

@@ -74,13 +74,19 @@ public final class CheckpointStaging {
                     + ", needed at least " + atLeastIndex);
         }
         Directories.sync(incoming);
-        Files.writeString(accepted, Long.toString(found.index()));
-        FileOperations.syncFile(accepted);
+        recordAccepted(found.index());
         drop();
         FileOperations.rename(incoming, ready);
         FileOperations.syncDirectory(directory);
         deletion.delete(dropped);
         return found;
+    }
+
+    /** Records that a database with this last index may be ahead of the log. */
+    public void recordAccepted(long index) throws IOException {
+        Files.createDirectories(directory);
+        Files.writeString(accepted, Long.toString(index));
+        FileOperations.syncFile(accepted);
     }
 
     /** Returns the index of the last accepted checkpoint; -1 if there was none, or the index cannot be read. */

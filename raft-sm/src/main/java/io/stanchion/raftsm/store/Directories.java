@@ -42,7 +42,7 @@ public final class Directories {
     }
 
     /** Files and the entries of all directories are on disk when this returns. */
-    static void sync(Path directory) throws IOException {
+    public static void sync(Path directory) throws IOException {
         for (Path path : walk(directory).toList()) {
             if (Files.isDirectory(path)) {
                 FileOperations.syncDirectory(path);

@@ -56,7 +56,6 @@ final class RaftCall<Q extends MessageLite, A extends MessageLite> {
             RequestVoteReplyProto.parser(),
             (raftRequestHandler, request) -> CompletableFuture.completedFuture(raftRequestHandler
                     .checkAddressee(request.getServerRequest())
-                    .server()
                     .requestVote(request)));
 
     static final RaftCall<StartLeaderElectionRequestProto, StartLeaderElectionReplyProto> START_ELECTION =

@@ -12,6 +12,8 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -22,11 +24,13 @@ final class RaftRequestHandler {
     private static final long UNAPPLIED_BYTES_MAX = 32 << 20;
 
     private final RaftServer server;
+    private final RequestGuard guard;
     private final ApplyBacklog backlog = new ApplyBacklog(UNAPPLIED_BYTES_MAX);
     private final CorrectedFollower follower;
 
-    RaftRequestHandler(RaftServer server) {
+    RaftRequestHandler(RaftServer server, RequestGuard guard) {
         this.server = server;
+        this.guard = guard;
         this.follower = new CorrectedFollower(server);
     }
 
@@ -58,13 +62,24 @@ final class RaftRequestHandler {
                 .thenApply(ClientProtoUtils::toRaftClientReplyProto);
     }
 
+    RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        guard.beforeVote(request);
+        return server.requestVote(request);
+    }
+
     /** May block while the queue of the log is full. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         RaftServer.Division division = divisionOf(request.getServerRequest());
+        guard.beforeAppend(division, request);
         return follower.append(division, request).thenCompose(reply -> {
             updateBacklog(division);
             if (request.getEntriesCount() == 0 || reply.getResult() != AppendResult.SUCCESS) {
                 return CompletableFuture.completedFuture(reply);
+            }
+            try {
+                guard.beforeConfirm(request.getLeaderTerm(), reply.getMatchIndex());
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
             }
             return backlog.add(request.getEntries(0).getIndex(), reply.getMatchIndex(), request.getSerializedSize())
                     .thenApply(room -> reply);

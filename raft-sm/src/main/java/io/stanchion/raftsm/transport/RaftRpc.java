@@ -113,7 +113,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         this.type = type;
         this.server = server;
         this.settings = settings;
-        this.raftRequestHandler = new RaftRequestHandler(server);
+        this.raftRequestHandler = new RaftRequestHandler(server, settings.guard());
         Sockets sockets = settings.sockets();
         this.accepting = newLoop("raft-accept", sockets);
         this.urgent = new BalancedEventLoopGroup("raft-urgent", THREADS_MAX, sockets.handlers());
@@ -237,6 +237,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        settings.guard().beforeVote(request);
         return ask(RaftCall.REQUEST_VOTE, request.getServerRequest().getReplyId(), request);
     }
 

@@ -18,19 +18,29 @@ import org.apache.ratis.protocol.RaftPeer;
  * @param sockets the Netty transport
  * @param security empty if only this machine can reach the port
  * @param locator returns a peer at its present address, which may differ from the address in the log. Called by event loops
+ * @param guard may refuse votes and entries
  */
 public record TransportSettings(
-        String host, int port, Sockets sockets, Optional<Security> security, UnaryOperator<RaftPeer> locator) {
+        String host,
+        int port,
+        Sockets sockets,
+        Optional<Security> security,
+        UnaryOperator<RaftPeer> locator,
+        RequestGuard guard) {
     /** The server does not listen. Any client of an unsecured port can append to the log. */
     public static final int NO_PORT = 0;
 
     /** For peers that are at the addresses in the log. */
     public TransportSettings(String host, int port, Sockets sockets, Optional<Security> security) {
-        this(host, port, sockets, security, UnaryOperator.identity());
+        this(host, port, sockets, security, UnaryOperator.identity(), RequestGuard.NONE);
     }
 
     public TransportSettings with(UnaryOperator<RaftPeer> otherLocator) {
-        return new TransportSettings(host, port, sockets, security, otherLocator);
+        return new TransportSettings(host, port, sockets, security, otherLocator, guard);
+    }
+
+    public TransportSettings guardedBy(RequestGuard otherGuard) {
+        return new TransportSettings(host, port, sockets, security, locator, otherGuard);
     }
 
     /**

@@ -45,8 +45,8 @@ class RaftRequestHandlerTest {
     private final RaftServer.Division division = played(
             RaftServer.Division.class,
             (self, method, arguments) -> method.getName().equals("getInfo") ? info : log);
-    private final RaftRequestHandler raftRequestHandler =
-            new RaftRequestHandler(played(RaftServer.class, (self, method, arguments) -> {
+    private final RaftRequestHandler raftRequestHandler = new RaftRequestHandler(
+            played(RaftServer.class, (self, method, arguments) -> {
                 if (method.getName().equals("getDivision")) {
                     return division;
                 } else if (method.getName().equals("getId")) {
@@ -54,7 +54,8 @@ class RaftRequestHandlerTest {
                 }
                 writes.add(new CompletableFuture<>());
                 return writes.getLast();
-            }));
+            }),
+            RequestGuard.NONE);
 
     private static <T> T played(Class<T> type, InvocationHandler part) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, part));

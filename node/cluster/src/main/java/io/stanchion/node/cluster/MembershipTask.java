@@ -100,9 +100,9 @@ public final class MembershipTask {
         }
 
         @Override
-        public void onMoved(String where) {
-            log.warn("{}; restarting with a new peer ID, to notify the leader", where);
-            events.onRestart(where);
+        public void onRestartRequired(String reason) {
+            log.warn("{}; restarting", reason);
+            events.onRestart(reason);
         }
     }
 }

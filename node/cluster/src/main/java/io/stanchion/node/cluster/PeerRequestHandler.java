@@ -109,6 +109,7 @@ public final class PeerRequestHandler implements PeerService {
                 .setLeader(raft.leader())
                 .addAllMembers(members())
                 .setCommitted(raft.isGroupCommitted())
+                .setLog(raft.logReport())
                 .setQuarantineReason(data.quarantineReason())
                 .setWaitsForImport(waitsForImport.getAsBoolean())
                 .build();
@@ -208,6 +209,7 @@ public final class PeerRequestHandler implements PeerService {
                 .setFeatureLevel(FeatureLevel.known())
                 .setNotReadyReason(notReadyReason.get())
                 .setDiskLow(isDiskShort.getAsBoolean())
+                .setAlarm(data.alarm())
                 .setEqualIndex(compared.equalIndex())
                 .setDisagreement(compared.disagreement());
         if (raft.isStarted()) {

@@ -1,5 +1,7 @@
 package io.stanchion.node.cluster;
 
+import io.stanchion.node.raft.guard.LogReports;
+import io.stanchion.node.raft.guard.LostCommitsException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.proto.peer.PeerStateReply;
@@ -101,12 +103,44 @@ public final class Quarantine {
                 null, reason); // a pending attempt to leave has no effect any more, because the node restarts first
         log.error("this node's data can't be trusted: {}", reason, cause);
         start(() -> {
-            if (note(reason)) {
+            boolean isRecorded = !(cause instanceof LostCommitsException loss) || raiseAlarm(loss);
+            if (isRecorded && note(reason)) {
                 node.restart(reason);
             } else {
                 node.exit(reason, cause);
             }
         });
+    }
+
+    /**
+     * Handles a leader that lacks batches which this node has acknowledged to its clients. The node restarts, to number its batches anew. Its
+     * data goes into quarantine only if it has the lost entries, which the leader's next request shows.
+     */
+    public void onLostBatches(LostCommitsException loss) {
+        String reason = String.valueOf(loss.getMessage());
+        log.error("{}", reason);
+        start(() -> {
+            if (raiseAlarm(loss)) {
+                node.restart(reason);
+            } else {
+                node.exit(reason, loss);
+            }
+        });
+    }
+
+    private boolean raiseAlarm(LostCommitsException loss) {
+        try {
+            data.raiseAlarm(String.valueOf(loss.getMessage()));
+            return true;
+        } catch (IOException e) {
+            log.error("{}", e.getMessage());
+            return false;
+        }
+    }
+
+    /** The alarm that the cluster has lost committed entries; empty if there is none. */
+    public String alarm() {
+        return data.alarm();
     }
 
     /**
@@ -170,7 +204,9 @@ public final class Quarantine {
     private boolean isWell(String nodeId) {
         try {
             PeerStateReply reply = others.ask(nodeId);
-            return !reply.getLeader().isEmpty() && reply.getQuarantineReason().isEmpty();
+            return !reply.getLeader().isEmpty()
+                    && reply.getQuarantineReason().isEmpty()
+                    && (!reply.hasLog() || LogReports.isInStep(reply.getLog()));
         } catch (IOException e) {
             log.debug("not counted: {}", e.getMessage());
             return false;

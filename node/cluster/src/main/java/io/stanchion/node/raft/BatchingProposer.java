@@ -6,6 +6,7 @@ import io.stanchion.gateway.service.Publication;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
+import io.stanchion.node.raft.guard.LostCommitsException;
 import io.stanchion.node.storage.IncarnationCounter;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.Upload;
@@ -339,8 +340,9 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
      */
     private void checkGap(long expected) {
         if (expected < firstOfAttempt || expected > nextNumber) {
-            throw new IllegalStateException("the machine expects batch " + expected + " of incarnation "
-                    + incarnation.incarnation() + ", here are " + firstOfAttempt + " to " + (nextNumber - 1));
+            String gap = "the machine expects batch " + expected + " of incarnation " + incarnation.incarnation()
+                    + ", here are " + firstOfAttempt + " to " + (nextNumber - 1);
+            throw expected < firstOfAttempt ? new LostCommitsException(gap) : new IllegalStateException(gap);
         }
     }
 

@@ -4,10 +4,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.peer.PeerTls;
+import io.stanchion.node.raft.guard.LogGuard;
+import io.stanchion.node.raft.guard.LogReports;
+import io.stanchion.node.raft.guard.LostCommitsException;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.LogCheck;
 import io.stanchion.proto.command.BatchReply;
+import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.correction.SnapshotRequests;
 import io.stanchion.raftsm.ratis.GroupMember;
@@ -18,14 +22,13 @@ import io.stanchion.raftsm.transport.TransportSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -74,6 +77,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     private final Readiness readiness;
     private final AddressBook addresses = new AddressBook();
     private final AtomicLong leadershipTransfers = new AtomicLong();
+    private volatile boolean wasStarted;
     private volatile @Nullable RaftServer server;
     private volatile RaftServer.@Nullable Division division;
 
@@ -93,19 +97,16 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         this.data = data;
         this.machine = machine;
         this.readiness = new Readiness(machine::appliedIndex);
-        this.groupId = groupId(settings.clusterId());
-    }
-
-    static RaftGroupId groupId(String clusterId) {
-        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(("stanchion " + clusterId).getBytes(StandardCharsets.UTF_8)));
+        this.groupId = RaftGroupId.valueOf(RaftIds.groupId(settings.clusterId()));
     }
 
     /**
      * Starts the Ratis server. Blocks until it runs; there may be no leader yet.
      *
      * @param withVoters false for a node that must not vote before the leader has added it: it starts with an empty list of voters
+     * @param onLoss called if a leader lacks entries that this node knows to be committed
      */
-    public void start(boolean withVoters) throws IOException {
+    public void start(boolean withVoters, Consumer<LostCommitsException> onLoss) throws IOException {
         refuseIfTaken(settings.bindHost(), settings.listenPort());
         String raftId = data.raftId(); // Membership may have changed it
         List<RaftPeer> voters = withVoters
@@ -115,7 +116,12 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                         .toList()
                 : List.of();
         RaftProperties properties = RatisProperties.of(settings, machine.logBudget(), data.raft());
-        TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort());
+        TransportSettings transport =
+                tls.forRaft(settings.bindHost(), settings.listenPort()).guardedBy(new LogGuard(data.marks(), onLoss));
+        if (settings.isLasting()) {
+            data.log().storeMarks();
+        }
+        wasStarted = true;
         RaftServer built = RaftServer.newBuilder()
                 .setParameters(RaftTransport.use(properties, transport.with(addresses::relocate)))
                 .setServerId(RaftPeerId.valueOf(raftId))
@@ -143,8 +149,8 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
 
     /** Checks that the opened database was built from this log. A node that starts without data has nothing to check. */
     public void compareWithLog(long position, boolean isInstalled) throws CorruptDataException {
-        LogCheck.LogRange logRange = data.logAtStart();
-        if (division == null && !logRange.isNothing()) {
+        LogCheck.LogRange logRange = data.log().atStart().orElse(null);
+        if (division == null && logRange != null && !logRange.isNothing()) {
             LogCheck.compare(logRange, position, isInstalled);
         }
     }
@@ -327,6 +333,15 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         return Optional.empty();
     }
 
+    /** What this node tells the other nodes about its log. */
+    public LogReport logReport() throws IOException {
+        RaftServer.Division running = division;
+        if (running == null || running.getInfo().getLifeCycleState().isClosingOrClosed()) {
+            return wasStarted ? LogReport.getDefaultInstance() : LogReports.beforeStart(data);
+        }
+        return LogReports.whileRunning(running, this::isHeardByMajority, data.marks());
+    }
+
     /** The highest term that this node has seen; 0 before the start. */
     public long term() {
         RaftServer.Division running = division;
@@ -467,6 +482,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         thread.setDaemon(true);
         thread.start();
         CompletableFuture.anyOf(ended, machine.closed()).join();
+        data.marks().close();
     }
 
     @Override

@@ -16,10 +16,6 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorageMetadata;
-import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +45,8 @@ public final class RestoredLog {
             LogPosition end,
             long lastTerm)
             throws IOException, InterruptedException {
-        continueTerms(data, settings.clusterId(), Math.max(lastTerm, end.term()));
+        // Terms must grow, because the database remembers proposals of earlier ones.
+        data.log().skipToTerm(Math.max(lastTerm, end.term()));
         Listener listener = new Listener();
         StanchionStateMachine machine = new StanchionStateMachine(new ReplicaSetup(
                 data.root(),
@@ -65,7 +62,7 @@ public final class RestoredLog {
                 () -> false,
                 () -> {}));
         try (RaftNode raft = new RaftNode(settings, data, machine, nodeId -> NodeStats.UNKNOWN, tls)) {
-            raft.start(true);
+            raft.start(true, loss -> listener.onFault(String.valueOf(loss.getMessage()), loss));
             long deadline = System.nanoTime() + TIMEOUT_NANOS;
             while (!raft.isLeaderReady() || !raft.isGroupCommitted() || raft.appliedIndex() <= end.index()) {
                 if (!listener.fault.isEmpty() || System.nanoTime() - deadline > 0) {
@@ -74,21 +71,6 @@ public final class RestoredLog {
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
-        }
-    }
-
-    /** Terms must grow, because the database remembers proposals of earlier ones. */
-    private static void continueTerms(DataDirectory data, String clusterId, long term) throws IOException {
-        try (RaftStorage storage = RaftStorage.newBuilder()
-                .setDirectory(data.raft()
-                        .resolve(RaftNode.groupId(clusterId).getUuid().toString())
-                        .toFile())
-                .setOption(RaftStorage.StartupOption.FORMAT)
-                .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
-                .setLogCorruptionPolicy(RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION)
-                .build()) {
-            storage.initialize();
-            storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, null));
         }
     }
 

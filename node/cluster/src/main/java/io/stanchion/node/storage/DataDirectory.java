@@ -5,7 +5,6 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.RaftIds;
 import io.stanchion.raftsm.store.Directories;
-import io.stanchion.raftsm.store.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * identity   who owns this directory, and how often it was started
  * cipher     only if the data is encrypted: recognises the right key
  * lock       held while a process uses the directory
- * raft/      the Raft log and votes
+ * raft/      the Raft log and votes; {@link StoredLog} has more files about it
  * db/        RocksDB
  * install/   a checkpoint that is being pulled
  * serve/     checkpoints that other nodes are copying
@@ -61,8 +60,8 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     private final long earlierIncarnation;
     private final Lock quarantineLock = new ReentrantLock();
     private final QuarantineDirectory quarantine;
+    private final StoredLog storedLog;
     private volatile String quarantineReason;
-    private volatile LogCheck.LogRange logAtStart = LogCheck.LogRange.NOTHING;
 
     /** The membership stage of the node that owns this directory. */
     public enum Stage {
@@ -86,6 +85,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         this.root = root;
         this.lock = lock;
         this.identity = new IdentityFile(root, found);
+        this.storedLog = new StoredLog(root, identity);
         this.earlierIncarnation = found.incarnations().compared();
     }
 
@@ -196,7 +196,10 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     }
 
     private static boolean isOwn(String name) {
-        return OWN_FILES.contains(name) || QuarantineDirectory.isOwn(name) || SharedDirectoryLock.isOwn(name);
+        return OWN_FILES.contains(name)
+                || StoredLog.isOwn(name)
+                || QuarantineDirectory.isOwn(name)
+                || SharedDirectoryLock.isOwn(name);
     }
 
     static boolean isFilled(Path directory) throws IOException {
@@ -250,11 +253,6 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         return identity.present().incarnations().logSince();
     }
 
-    /** Last index in the latest checkpoint that was copied from another node; -1 if there was none. */
-    public long lastInstalled() {
-        return Store.checkpointStaging(root, Encryption.off()).lastAccepted();
-    }
-
     /** Needed if an earlier directory of this node had a greater incarnation, for example because the clock was ahead then. */
     @Override
     public void exceed(long known) throws DataDirectoryException {
@@ -268,34 +266,17 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         return isFilled(raft());
     }
 
-    /**
-     * Reads the whole Raft log to check it. If the log ends before the latest checkpoint that was copied, its segments are deleted: the
-     * checkpoint contains their entries, and Ratis could not append later entries behind the gap.
-     *
-     * @throws CorruptDataException if it is not as it was written
-     */
-    public LogCheck.LogRange inspectLog() throws IOException {
-        LogCheck.LogRange logRange = LogCheck.read(raft());
-        if (logRange.last() < lastInstalled()) {
-            LogCheck.deleteSegments(raft());
-        }
-        logAtStart = logRange;
-        return logRange;
+    public StoredLog log() {
+        return storedLog;
+    }
+
+    public LogMarks marks() {
+        return storedLog.marks();
     }
 
     /** The members according to the Raft log; empty if it holds none. */
     public List<GroupMember> members() throws IOException {
         return LogCheck.members(raft());
-    }
-
-    /** Removes the corrupt end of the log, which may lose acknowledged entries. To be called before {@link #inspectLog}. */
-    public void truncateCorruptLogTail() throws IOException {
-        LogCheck.truncateCorruptTail(raft());
-    }
-
-    /** The last result of {@link #inspectLog}. */
-    public LogCheck.LogRange logAtStart() {
-        return logAtStart;
     }
 
     public Stage stage() {
@@ -358,6 +339,16 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         passComparison();
     }
 
+    /** Records that the cluster has lost committed entries. The alarm lasts until an operator ends it. */
+    public void raiseAlarm(String reason) throws DataDirectoryException {
+        changeQuarantineMark(() -> quarantine.raiseAlarm(reason, Instant.now()));
+    }
+
+    /** The text of the alarm; empty if there is none. Any thread. */
+    public String alarm() {
+        return quarantine.alarm();
+    }
+
     /** Allows this data to be used again, because the other nodes cannot replace it. */
     public void clearQuarantineMark() throws DataDirectoryException {
         changeQuarantineMark(quarantine::clearMark);
@@ -418,6 +409,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
 
     private void beginLogAnew() throws DataDirectoryException {
         identity.change(self -> self.with(self.incarnations().withNewLog()));
+        marks().clear();
     }
 
     public boolean knows(String otherNodeId) {
@@ -456,13 +448,14 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
      * Records that another node has been part of the cluster.
      *
      * @param otherDirectoryId the {@link #directoryId} of its directory
-     * @return whether it was known before with another directory
+     * @return whether it was known before with another directory, or has reported as a member
      */
     public boolean remember(String otherNodeId, String otherDirectoryId) throws DataDirectoryException {
         String first = identity.change(self -> self.withKnownNode(otherNodeId, otherDirectoryId))
                 .knownNodes()
                 .get(otherNodeId);
-        return first != null && !first.equals(otherDirectoryId) && !first.equals(Identity.AWAITED);
+        boolean hadAnother = first != null && !first.equals(otherDirectoryId) && !first.equals(Identity.AWAITED);
+        return hadAnother || identity.present().lastPeerIncarnation(otherNodeId) > 0;
     }
 
     /**
@@ -478,6 +471,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        marks().close();
         identity.close();
         lock.close();
     }

@@ -53,24 +53,29 @@ public record Identity(
      * @param incarnation the present one, or the last one
      * @param compared the last one whose data passed the comparison with the other nodes, or was marked as not to be used
      * @param logSince the one in which the Raft log was last started anew; 0 if it never was
+     * @param hasMarks whether the log has {@link LogMarks}. An earlier version drops this, and so invalidates the marks that it ignores
      */
-    record Incarnations(long incarnation, long compared, long logSince) {
+    record Incarnations(long incarnation, long compared, long logSince, boolean hasMarks) {
         /** Assigns the current process a greater number. */
         Incarnations renumbered(long next) {
-            return new Incarnations(next, compared == incarnation ? next : compared, logSince);
+            return new Incarnations(next, compared == incarnation ? next : compared, logSince, hasMarks);
         }
 
         /** Assigns a new process its number. */
         Incarnations plus(long next) {
-            return new Incarnations(next, compared, logSince);
+            return new Incarnations(next, compared, logSince, hasMarks);
         }
 
         Incarnations withComparison() {
-            return new Incarnations(incarnation, incarnation, logSince);
+            return new Incarnations(incarnation, incarnation, logSince, hasMarks);
         }
 
         Incarnations withNewLog() {
-            return new Incarnations(incarnation, compared, incarnation);
+            return new Incarnations(incarnation, compared, incarnation, false);
+        }
+
+        Incarnations withMarks() {
+            return new Incarnations(incarnation, compared, logSince, true);
         }
     }
 
@@ -85,7 +90,7 @@ public record Identity(
             return new Identity(
                     new Owner(clusterId, nodeId, UUID.randomUUID().toString()),
                     new PeerId(nodeId, ""),
-                    new Incarnations(0, 0, 0),
+                    new Incarnations(0, 0, 0, false),
                     DataDirectory.Stage.NEW,
                     Map.of(),
                     Map.of());
@@ -118,7 +123,8 @@ public record Identity(
                 new Incarnations(
                         Long.parseLong(incarnation),
                         Long.parseLong(stored.getProperty("compared", incarnation)),
-                        Long.parseLong(stored.getProperty("log_since", "0"))),
+                        Long.parseLong(stored.getProperty("log_since", "0")),
+                        Boolean.parseBoolean(stored.getProperty("log_marks"))),
                 DataDirectory.Stage.valueOf(value(stored, "stage")),
                 byNode("known_nodes", stored, directoryId -> directoryId),
                 byNode("heard_of", stored, Long::valueOf));
@@ -226,6 +232,7 @@ public record Identity(
                         "incarnation=" + incarnations.incarnation,
                         "compared=" + incarnations.compared,
                         "log_since=" + incarnations.logSince,
+                        "log_marks=" + incarnations.hasMarks,
                         "stage=" + stage,
                         "known_nodes=" + text(knownNodes),
                         "heard_of=" + text(peerIncarnations),

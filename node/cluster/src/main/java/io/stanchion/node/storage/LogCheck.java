@@ -2,8 +2,10 @@ package io.stanchion.node.storage;
 
 import io.stanchion.raftsm.ratis.DryRunReplay;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
 import java.io.StringReader;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +18,6 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
 
@@ -26,7 +27,7 @@ import org.apache.ratis.util.ProtoUtils;
  */
 public final class LogCheck {
     private static final String METADATA = "raft-meta";
-    private static final String CONFIGURATION = "raft-meta.conf";
+    static final String CONFIGURATION = "raft-meta.conf";
     private static final long NONE = -1;
 
     /** The text of EIO in libc, which is all that Java passes on. The launcher sets the locale, so it is in English. */
@@ -39,10 +40,15 @@ public final class LogCheck {
      *
      * @param first index of the first entry; 0 if there is none
      * @param last index of the last entry; -1 if there is none
+     * @param lastTerm term of the last entry; 0 if there is none
      * @param term the highest term that this node has seen; 0 if none
      */
-    public record LogRange(long first, long last, long term) {
-        static final LogRange NOTHING = new LogRange(0, NONE, 0);
+    public record LogRange(long first, long last, long lastTerm, long term) {
+        static final LogRange NOTHING = new LogRange(0, NONE, 0, 0);
+
+        public LogPosition end() {
+            return new LogPosition(lastTerm, last);
+        }
 
         /** No entry and no vote: this is the first start, or the disk has lost everything. */
         public boolean isNothing() {
@@ -50,13 +56,28 @@ public final class LogCheck {
         }
     }
 
+    /** Decides about the unreadable end of the open segment. */
+    @FunctionalInterface
+    interface TailCheck {
+        /** Returns if the end may be cut off. */
+        void beforeCut(Path segment, LogSegmentFile.Content readable) throws IOException;
+    }
+
     /**
-     * Reads the whole log.
+     * Reads the whole log, and cuts off an incomplete entry at its end.
      *
      * @param raft the directory of Ratis
      * @throws CorruptDataException if something is missing or corrupt
      */
     public static LogRange read(Path raft) throws IOException {
+        return read(raft, (segment, readable) -> {
+            if (readable.isDamaged()) {
+                throw new CorruptDataException(readable.problem());
+            }
+        });
+    }
+
+    static LogRange read(Path raft, TailCheck tailCheck) throws IOException {
         Optional<Path> current = current(raft);
         if (current.isEmpty()) {
             return LogRange.NOTHING;
@@ -73,8 +94,7 @@ public final class LogCheck {
                 throw new CorruptDataException(
                         "the Raft log in " + directory + " lacks the entries " + next + " to " + (segment.start() - 1));
             }
-            LogSegmentFile.Content content = segment.read();
-            segment.cutOff(content);
+            LogSegmentFile.Content content = segment.isOpen() ? readOpen(segment, tailCheck) : segment.read();
             next = content.last() + 1;
             lastTerm = Math.max(lastTerm, content.lastTerm());
         }
@@ -82,7 +102,16 @@ public final class LogCheck {
             throw new CorruptDataException(directory.resolve(METADATA)
                     + " is older than the log beside it: its term is " + term + ", the log's " + lastTerm);
         }
-        return new LogRange(first, next - 1, term);
+        return new LogRange(first, next - 1, lastTerm, term);
+    }
+
+    private static LogSegmentFile.Content readOpen(LogSegmentFile segment, TailCheck tailCheck) throws IOException {
+        LogSegmentFile.Content content = segment.readToFirstProblem((bytes, entry) -> {});
+        if (!content.problem().isEmpty()) {
+            tailCheck.beforeCut(segment.path(), content);
+        }
+        segment.keepOnly(content);
+        return content;
     }
 
     /**
@@ -104,29 +133,23 @@ public final class LogCheck {
         Optional<Path> current = current(raft);
         if (current.isPresent()) {
             for (LogSegmentFile segment : segments(current.get())) {
-                segment.read((bytes, offset, length) -> dryRunReplay.apply(
-                        LogEntryProto.parseFrom(CodedInputStream.newInstance(bytes, offset, length))));
+                segment.read((bytes, entry) -> dryRunReplay.apply(bytes.parse(entry)));
             }
         }
     }
 
-    /**
-     * Truncates the last segment at the first unreadable entry. A power failure can keep later pages of a write and lose earlier ones. The
-     * lost entries may have been acknowledged, so only an operator may decide this.
-     */
-    public static void truncateCorruptTail(Path raft) throws IOException {
-        Optional<Path> current = current(raft);
-        if (current.isPresent()) {
-            for (LogSegmentFile segment : segments(current.get())) {
-                if (segment.isOpen()) {
-                    segment.truncateAtCorruption();
-                }
-            }
-        }
+    /** Replaces the term and the vote in the directory of a group. Ratis must not be running. */
+    static void writeVote(Path directory, long term, String votedFor) throws IOException {
+        Properties vote = new Properties();
+        vote.setProperty("term", Long.toString(term));
+        vote.setProperty("votedFor", votedFor);
+        StringWriter text = new StringWriter();
+        vote.store(text, null);
+        DurableFile.replace(directory.resolve(METADATA), text.toString());
     }
 
     /** The directory of the Raft group, of which there is one. */
-    private static Optional<Path> current(Path raft) throws IOException {
+    static Optional<Path> current(Path raft) throws IOException {
         if (!Files.isDirectory(raft)) {
             return Optional.empty();
         }
@@ -167,7 +190,7 @@ public final class LogCheck {
         }
     }
 
-    private static List<LogSegmentFile> segments(Path current) throws IOException {
+    static List<LogSegmentFile> segments(Path current) throws IOException {
         try (Stream<Path> files = Files.list(current)) {
             return files.map(LogSegmentFile::of)
                     .flatMap(Optional::stream)
@@ -176,7 +199,7 @@ public final class LogCheck {
         }
     }
 
-    private static long term(Path directory, boolean isNew) throws IOException {
+    static long term(Path directory, boolean isNew) throws IOException {
         Path file = directory.resolve(METADATA);
         if (!Files.exists(file)) {
             if (isNew) {
@@ -245,7 +268,7 @@ public final class LogCheck {
                         .toList();
     }
 
-    private static RaftConfigurationProto readConfiguration(Path directory) throws IOException {
+    static RaftConfigurationProto readConfiguration(Path directory) throws IOException {
         Path file = directory.resolve(CONFIGURATION);
         if (!Files.exists(file)) {
             return RaftConfigurationProto.getDefaultInstance();

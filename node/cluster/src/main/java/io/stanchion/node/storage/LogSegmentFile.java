@@ -1,7 +1,9 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.raftsm.store.LogPosition;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,10 +13,6 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One file of the Raft log. It has a header of eight bytes, and for each entry a length (a varint), the entry, and a CRC32C of both. The
@@ -26,25 +24,21 @@ record LogSegmentFile(Path path, long start, long end) {
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final long OPEN = -1;
-    private static final long NOT_TORN = -1;
-    private static final Logger log = LoggerFactory.getLogger(LogSegmentFile.class);
-
-    /** The size of the write buffer of Ratis. */
-    private static final int ENTRY_BYTES_MAX = 8 << 20;
-
-    /** Protobuf tags of the first two fields of an entry. */
-    private static final int TERM_TAG = 1 << 3;
-
-    private static final int INDEX_TAG = 2 << 3;
 
     /**
-     * What a segment holds.
+     * The entries of a segment before the first problem.
      *
      * @param last index of the last entry; one less than the first of the segment if it has none
      * @param lastTerm 0 if it has none
-     * @param tornAt position of an incomplete entry at the end; -1 if there is none
+     * @param bytes the offset behind the last entry
+     * @param problem what is wrong there; empty if the segment is intact
+     * @param isTorn whether the problem looks like a write that a crash has interrupted
      */
-    record Content(long last, long lastTerm, long tornAt) {}
+    record Content(long last, long lastTerm, int bytes, String problem, boolean isTorn) {
+        boolean isDamaged() {
+            return !problem.isEmpty() && !isTorn;
+        }
+    }
 
     /** Empty if this is not the name of a segment. */
     static Optional<LogSegmentFile> of(Path path) {
@@ -69,139 +63,109 @@ record LogSegmentFile(Path path, long start, long end) {
     /** Receives each entry of a segment. */
     @FunctionalInterface
     interface EntryReader {
-        void read(byte[] segment, int offset, int length) throws IOException;
+        void read(SegmentBytes segment, SegmentBytes.Frame entry) throws IOException;
     }
 
     Content read() throws IOException {
-        return read((segment, offset, length) -> {});
+        return read((segment, entry) -> {});
     }
 
     /**
      * Reads the whole segment.
      *
-     * @throws CorruptDataException if an entry is missing or corrupt. An incomplete entry at the end of the open segment is ignored: the
-     *     process ended while it wrote that entry, so it was never acknowledged
+     * @throws CorruptDataException if an entry is missing or corrupt, except for an incomplete one at the end of the open segment
      */
     Content read(EntryReader reader) throws IOException {
-        Reading reading = readToTheFirstProblem(reader);
-        if (!reading.problem.isEmpty() && !reading.isTorn) {
-            throw new CorruptDataException(path + " " + reading.problem);
+        Content content = readToFirstProblem(reader);
+        if (content.isDamaged()) {
+            throw new CorruptDataException(content.problem);
         }
-        if (!isOpen() && reading.content.last != end) {
-            throw new CorruptDataException(path + " ends at entry " + reading.content.last + " and not at " + end);
+        if (!isOpen() && content.last != end) {
+            throw new CorruptDataException(path + " ends at entry " + content.last + " and not at " + end);
         }
-        return reading.content;
+        return content;
+    }
+
+    Content readToFirstProblem(EntryReader reader) throws IOException {
+        byte[] bytes = LogCheck.readAll(path);
+        SegmentBytes segment = new SegmentBytes(bytes);
+        long last = start - 1;
+        long term = 0;
+        if (isOpen() && segment.written() == 0) {
+            return new Content(last, term, 0, "", false); // created, but not written to
+        }
+        if (bytes.length < HEADER.length || !Arrays.equals(bytes, 0, HEADER.length, HEADER, 0, HEADER.length)) {
+            return new Content(last, term, 0, path + " does not begin as a segment of the log does", false);
+        }
+        int offset = HEADER.length;
+        while (offset < segment.written()) {
+            SegmentBytes.Frame entry = segment.frameAt(offset);
+            if (entry == null) {
+                String problem = bytes[offset] == 0
+                        ? " has a hole after entry " + last
+                        : " has an entry after " + last + " that does not match its checksum";
+                return new Content(last, term, offset, path + problem, isOpen() && segment.isTornAt(offset, last + 1));
+            }
+            LogPosition position = entry.position();
+            if (position.index() != last + 1 || position.term() < term) {
+                String problem = " has " + position.describe() + " after entry " + last + " of term " + term;
+                return new Content(last, term, offset, path + problem, false);
+            }
+            reader.read(segment, entry);
+            last = position.index();
+            term = position.term();
+            offset = entry.end();
+        }
+        return new Content(last, term, offset, "", false);
     }
 
     /**
-     * The entries before the first problem.
+     * Reads all entries that are intact or have one wrong bit, and skips the others. The file is not changed.
      *
-     * @param problem what is wrong there; empty if the segment is intact
-     * @param isTorn whether the problem is an incomplete entry, as left by a crash during a write
+     * @return the number of entries that had a wrong bit
      */
-    private record Reading(Content content, String problem, boolean isTorn) {}
-
-    private Reading readToTheFirstProblem(EntryReader reader) throws IOException {
-        byte[] bytes = LogCheck.readAll(path);
-        if (isOpen() && isZero(bytes, 0, Math.min(bytes.length, HEADER.length))) {
-            return new Reading(new Content(start - 1, 0, NOT_TORN), "", false); // created, but not written to
-        }
-        if (bytes.length < HEADER.length || !Arrays.equals(bytes, 0, HEADER.length, HEADER, 0, HEADER.length)) {
-            throw new CorruptDataException(path + " does not begin as a segment of the log does");
-        }
-        ByteBuffer in = ByteBuffer.wrap(bytes).position(HEADER.length);
-        long last = start - 1;
-        long term = 0;
-        CRC32C crc = new CRC32C();
-        while (in.hasRemaining() && in.get(in.position()) != 0) {
-            int begin = in.position();
-            Content whole = new Content(last, term, begin);
-            int length = length(in);
-            if (length < 0 || length > in.remaining() - Integer.BYTES) {
-                boolean isTorn = isOpen() && length >= 0 && length <= ENTRY_BYTES_MAX;
-                return new Reading(whole, "has a broken entry after " + last, isTorn);
+    int readPastDamage(EntryReader reader) throws IOException {
+        SegmentBytes segment = new SegmentBytes(LogCheck.readAll(path));
+        int repaired = 0;
+        long index = start;
+        int offset = HEADER.length;
+        while (offset < segment.written()) {
+            SegmentBytes.Frame entry = segment.frameAt(offset);
+            if (entry == null) {
+                entry = segment.tryRepair(offset, index);
+                repaired += entry == null ? 0 : 1;
             }
-            int body = in.position();
-            crc.reset();
-            crc.update(bytes, begin, body + length - begin);
-            in.position(body + length);
-            if (in.getInt() != (int) crc.getValue()) {
-                boolean isTorn = isOpen()
-                        && isZero(bytes, body + length, bytes.length); // neither a checksum nor anything after it
-                return new Reading(whole, "has an entry after " + last + " that does not match its checksum", isTorn);
+            if (entry == null) {
+                entry = segment.frameBehind(offset, index);
             }
-            Content entry = termAndIndex(CodedInputStream.newInstance(bytes, body, length));
-            if (entry.last != last + 1 || entry.lastTerm < term) {
-                String problem = "has entry " + entry.last + " of term " + entry.lastTerm + " after entry " + last
-                        + " of term " + term;
-                return new Reading(whole, problem, false);
+            if (entry == null) {
+                break;
             }
-            last = entry.last;
-            term = entry.lastTerm;
-            reader.read(bytes, body, length);
+            reader.read(segment, entry);
+            index = entry.position().index() + 1;
+            offset = entry.end();
         }
-        return isZero(bytes, in.position(), in.limit())
-                ? new Reading(new Content(last, term, NOT_TORN), "", false)
-                : new Reading(new Content(last, term, in.position()), "has a hole after entry " + last, false);
+        return repaired;
     }
 
-    /** Removes an incomplete entry at the end, with which Ratis would not start. */
-    void cutOff(Content content) throws IOException {
-        if (content.tornAt != NOT_TORN) {
-            log.info("cut off an entry after {} that was not written as a whole: {}", content.last, path);
-            cut(content.tornAt);
+    /** Creates a closed segment, without an fsync. */
+    static void write(Path directory, long first, long last, ByteArrayOutputStream entries) throws IOException {
+        try (OutputStream out = Files.newOutputStream(directory.resolve("log_" + first + "-" + last))) {
+            out.write(HEADER);
+            entries.writeTo(out);
         }
     }
 
-    /** Removes everything from the first problem on. */
-    void truncateAtCorruption() throws IOException {
-        Reading reading = readToTheFirstProblem((segment, offset, length) -> {});
-        if (!reading.problem.isEmpty() && !reading.isTorn) {
-            log.warn("cut off what comes after entry {}: {} {}", reading.content.last, path, reading.problem);
-            cut(reading.content.tornAt);
-        }
-    }
-
-    private void cut(long bytes) throws IOException {
+    /**
+     * Removes what follows the readable entries, with which Ratis would not start, and syncs the rest. A killed process may have written
+     * entries without an fsync, and Ratis confirms every entry that it finds.
+     */
+    void keepOnly(Content content) throws IOException {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
-            file.truncate(bytes);
+            if (!content.problem.isEmpty()) {
+                file.truncate(content.bytes);
+            }
             file.force(true);
         }
-    }
-
-    /** Reads a varint; negative if there is none. */
-    private static int length(ByteBuffer in) {
-        int length = 0;
-        for (int shift = 0; shift < 32 && in.hasRemaining(); shift += 7) {
-            byte b = in.get();
-            length |= (b & 0x7f) << shift;
-            if (b >= 0) {
-                return length;
-            }
-        }
-        return in.hasRemaining() ? -1 : ENTRY_BYTES_MAX; // the file ends within the varint
-    }
-
-    /** Reads term and index, the first two fields. Protobuf leaves out a field that is 0. */
-    private static Content termAndIndex(CodedInputStream entry) throws IOException {
-        long term = 0;
-        long index = 0;
-        for (int tag = entry.readTag(); tag == TERM_TAG || tag == INDEX_TAG; tag = entry.readTag()) {
-            if (tag == TERM_TAG) {
-                term = entry.readUInt64();
-            } else {
-                index = entry.readUInt64();
-            }
-        }
-        return new Content(index, term, NOT_TORN);
-    }
-
-    private static boolean isZero(byte[] bytes, int from, int to) {
-        for (int i = from; i < to; i++) {
-            if (bytes[i] != 0) {
-                return false;
-            }
-        }
-        return true;
     }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
@@ -22,9 +23,11 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * quarantine              exists while the data must not be used; holds the time and the reason
  * quarantined-&lt;time&gt;/     data that was quarantined at that time; nothing reads it
+ * lost-commits            the alarm that the cluster has lost committed entries; an operator deletes it
  * </pre>
  *
- * The two latest of these directories are kept, so that a bad disk does not fill up with corrupt copies.
+ * The two latest of these directories are kept, so that a bad disk does not fill up with corrupt copies. None is deleted during the alarm,
+ * because it may hold the last copy of acknowledged messages.
  */
 public final class QuarantineDirectory {
     /** While this file exists, the data is not used. An operator may delete it to use the data nevertheless. */
@@ -33,8 +36,9 @@ public final class QuarantineDirectory {
     public static final String DIRECTORY_PREFIX = "quarantined-";
 
     private static final Logger log = LoggerFactory.getLogger(QuarantineDirectory.class);
-    private static final DateTimeFormatter TIME =
+    static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+    private static final String ALARM = "lost-commits";
     private static final String REASON = "reason";
     private static final String NO_REASON = "no reason is noted";
     private static final int KEPT_MAX = 2;
@@ -42,13 +46,18 @@ public final class QuarantineDirectory {
 
     private final Path root;
 
+    /** Whether the file of the alarm may exist, so that health checks need not read the disk otherwise. */
+    private volatile boolean wasAlarmed;
+
     QuarantineDirectory(Path root) {
         this.root = root;
+        this.wasAlarmed = Files.exists(root.resolve(ALARM));
     }
 
     static boolean isOwn(String fileName) {
         return fileName.equals(MARK)
                 || fileName.equals(MARK + DurableFile.NEXT)
+                || fileName.startsWith(ALARM)
                 || fileName.startsWith(DIRECTORY_PREFIX);
     }
 
@@ -72,8 +81,33 @@ public final class QuarantineDirectory {
     }
 
     void mark(String reason, Instant now) throws IOException {
-        if (!Files.exists(root.resolve(MARK))) {
-            DurableFile.replace(root.resolve(MARK), TIME.format(now) + "\n" + reason.replaceAll("\\R", " ") + "\n");
+        writeOnce(root.resolve(MARK), reason, now);
+    }
+
+    private static void writeOnce(Path file, String reason, Instant now) throws IOException {
+        if (!Files.exists(file)) {
+            DurableFile.replace(file, TIME.format(now) + "\n" + reason.replaceAll("\\R", " ") + "\n");
+        }
+    }
+
+    void raiseAlarm(String reason, Instant now) throws IOException {
+        wasAlarmed = true;
+        writeOnce(root.resolve(ALARM), reason, now);
+    }
+
+    /** The alarm with its remedy; empty if there is none. Any thread. */
+    String alarm() {
+        if (!wasAlarmed) {
+            return "";
+        }
+        Path file = root.resolve(ALARM);
+        try {
+            return lines(file)
+                    .map(text -> reason(text) + "; \"stanchion recover messages\" reads the logs in " + DIRECTORY_PREFIX
+                            + "*; delete " + file + " to end this alarm")
+                    .orElse("");
+        } catch (IOException e) {
+            return file + " cannot be read: " + IoErrors.of(e);
         }
     }
 
@@ -119,8 +153,12 @@ public final class QuarantineDirectory {
         DurableFile.syncDirectory(root);
         FileOperations.rename(root.resolve(MARK), directory.resolve(REASON));
         DurableFile.syncDirectory(root);
-        log.warn("the data that can't be trusted is in {} now; nothing reads it, and it may be deleted", directory);
-        deleteOldest();
+        if (Files.exists(root.resolve(ALARM))) {
+            log.error("keep {}: it may hold the last copy of acknowledged messages", directory);
+        } else {
+            log.warn("the data that can't be trusted is in {} now; nothing reads it, and it may be deleted", directory);
+            deleteOldest();
+        }
         return directory;
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.LogCheck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -52,7 +53,10 @@ class CorruptDirectoryIT {
         DiskCorruption.appendWithAHole(harmed.directory());
         assertThat(harmed.corruptionAtStart()).contains("has a hole after entry");
 
-        LogCheck.truncateCorruptTail(harmed.directory().resolve("raft"));
+        try (DataDirectory data = harmed.openDirectory()) {
+            data.log().allowCuttingDamagedTail();
+            data.log().inspect();
+        }
         assertThat(LogCheck.read(harmed.directory().resolve("raft")))
                 .isEqualTo(LogCheck.read(stopped.directory().resolve("raft")));
     }

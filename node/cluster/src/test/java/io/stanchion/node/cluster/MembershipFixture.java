@@ -43,8 +43,8 @@ public abstract class MembershipFixture {
         }
 
         @Override
-        public void onMoved(String where) {
-            turns.add(where);
+        public void onRestartRequired(String reason) {
+            turns.add(reason);
         }
     };
 

@@ -98,7 +98,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
 
     void start() throws IOException, InterruptedException {
         String id = settings.nodeId();
-        data = DataDirectory.open(directory, settings.clusterId(), id, Encryption.off(), System.currentTimeMillis());
+        data = openDirectory();
         book = new PeerWatermarks(data);
         known = new PeerAddresses(id, settings.voters(), places -> {});
         machine = new StanchionStateMachine(new ReplicaSetup(
@@ -109,7 +109,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
                 Clock.systemUTC(),
                 System::nanoTime,
                 this,
-                this::pull,
+                new GuardedCheckpoints(this::pull, this, data, this),
                 () -> false,
                 () -> raft.takeSnapshot()));
         raft = new RaftNode(settings, data, machine, other -> NodeStats.UNKNOWN, PeerTls.OFF);
@@ -120,7 +120,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
             log.start();
             DataDirectory own = data; // this node may be started again before the watch of this start ends
             membership = new Membership(own, self(), known, this, () -> !running || data != own);
-            raft.start(membership.mayVote());
+            raft.start(membership.mayVote(), loss -> onCorruption(loss.getMessage(), loss));
             membership.complete(this);
             attend(membership);
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -131,6 +131,11 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
             stop();
             throw e;
         }
+    }
+
+    /** This member must be stopped. */
+    DataDirectory openDirectory() throws IOException {
+        return DataDirectory.open(directory, settings.clusterId(), id(), Encryption.off(), System.currentTimeMillis());
     }
 
     /** This member must be stopped. */
@@ -153,8 +158,12 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
 
     /** Runs, and waits to be added to the group. */
     boolean isWaiting() {
+        return waitsFor("no member of the cluster yet");
+    }
+
+    boolean waitsFor(String what) {
         Membership present = membership;
-        return present != null && present.waitingFor().contains("no member of the cluster yet");
+        return present != null && present.waitingFor().contains(what);
     }
 
     GroupMember self() {
@@ -304,6 +313,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
                 .addAllMembers(
                         other.raft.members().stream().map(GroupMember::toProto).toList())
                 .setCommitted(other.raft.isGroupCommitted())
+                .setLog(other.raft.logReport())
                 .build();
     }
 
@@ -380,7 +390,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
     }
 
     @Override
-    public void onMoved(String where) {
+    public void onRestartRequired(String reason) {
         take(TestMember::stop);
         take(TestMember::start);
     }
@@ -391,6 +401,11 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
     }
 
     // What the machine says
+
+    @Override
+    public void onCommitted(LogPosition entry) {
+        data.marks().commit(entry);
+    }
 
     @Override
     public synchronized void beforeWrite() {

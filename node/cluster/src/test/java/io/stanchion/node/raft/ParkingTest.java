@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.node.raft.guard.LostCommitsException;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.ReplyProto;
@@ -347,7 +348,10 @@ class ParkingTest extends LogFixture {
         turn();
         pass(20 * MILLI);
         leader.last().answer(BatchReply.newBuilder().setExpectedNumber(1).build());
-        assertThat(turnFault()).hasMessage("the machine expects batch 1 of incarnation 4, here are 2 to 2");
+        assertThat(turnFault())
+                .isInstanceOf(LostCommitsException.class)
+                .hasMessage(
+                        "the cluster has lost committed entries: the machine expects batch 1 of incarnation 4, here are 2 to 2");
     }
 
     private Throwable turnFault() {

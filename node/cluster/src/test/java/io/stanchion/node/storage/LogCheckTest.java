@@ -5,18 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,30 +37,14 @@ class LogCheckTest {
         Files.createSymbolicLink(current.resolve(file), UNREADABLE);
     }
 
-    /** The length of an entry, the entry, and the checksum of both. */
-    private static byte[] frame(long index) throws IOException {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        LogEntryProto.newBuilder()
-                .setTerm(1)
-                .setIndex(index)
-                .setStateMachineLogEntry(
-                        StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFromUtf8("x".repeat(130))))
-                .build()
-                .writeDelimitedTo(out);
-        CRC32C crc = new CRC32C();
-        crc.update(out.toByteArray());
-        new DataOutputStream(out).writeInt((int) crc.getValue());
-        return out.toByteArray();
-    }
-
     /** Large entries are appended without preallocation, so a power failure can end the file anywhere. */
     @Test
     void shouldCutOffATornEntryThatNoZerosFollow() throws Exception {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         whole.write("RaftLog1".getBytes(StandardCharsets.US_ASCII));
-        whole.write(frame(0));
+        whole.write(LogFiles.frame(0));
         int intact = whole.size();
-        whole.write(frame(1));
+        whole.write(LogFiles.frame(1));
         Path segment = current.resolve("log_inprogress_0");
         int checksum = whole.size() - Integer.BYTES;
         for (int length : List.of(intact, intact + 1, intact + 2, intact + 50, checksum, checksum + 3)) {

@@ -131,6 +131,11 @@ class HealthyNode implements NodeView {
     }
 
     @Override
+    public String alarm() {
+        return "";
+    }
+
+    @Override
     public String quarantineReason() {
         return "";
     }

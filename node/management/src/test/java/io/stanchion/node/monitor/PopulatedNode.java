@@ -28,6 +28,7 @@ import java.util.Optional;
 public final class PopulatedNode implements NodeView {
     private final NatsServer gateway;
     String disagreement = "";
+
     String notReady = "no leader";
     String closed = "no leader";
     String outdated = "";
@@ -115,6 +116,11 @@ public final class PopulatedNode implements NodeView {
     @Override
     public boolean isDiskShort() {
         return false;
+    }
+
+    @Override
+    public String alarm() {
+        return "";
     }
 
     @Override

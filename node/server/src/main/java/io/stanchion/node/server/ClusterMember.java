@@ -195,9 +195,12 @@ final class ClusterMember {
     void startReplica() throws IOException, InterruptedException {
         try {
             if (config.streaming().disk().truncatesCorruptTail()) {
-                data.truncateCorruptLogTail();
+                data.log().allowCuttingDamagedTail();
             }
-            replica.raft().start(membership.mayVote());
+            replica.raft()
+                    .start(
+                            membership.mayVote(),
+                            loss -> quarantine.quarantineNow(String.valueOf(loss.getMessage()), loss));
         } catch (IOException | RuntimeException e) {
             String reason = CorruptDataException.reasonIn(e);
             if (reason.isEmpty()) {
@@ -205,8 +208,8 @@ final class ClusterMember {
             } else if (config.cluster().isStandalone()) {
                 throw new IOException(
                         config.streaming().directoryLocation() + ": data directory " + data.root() + " is corrupt: "
-                                + reason + "; there is no other node to get it from, restore it from a copy, or if"
-                                + " power was lost in the midst of a write, start once with -file_truncate_bad_eof",
+                                + reason + "; there is no other node to get it from, restore it from a copy, or keep"
+                                + " what is readable with \"stanchion recover salvage\"",
                         e);
             }
             quarantine.noteAtStart(reason);
@@ -329,6 +332,12 @@ final class ClusterMember {
 
     Quarantine quarantine() {
         return quarantine;
+    }
+
+    /** What an operator must look at although this node serves clients; empty if there is nothing. */
+    String warning() {
+        String alarm = quarantine.alarm();
+        return alarm.isEmpty() ? comparison.status().disagreement() : alarm;
     }
 
     ReplicaComparison comparison() {

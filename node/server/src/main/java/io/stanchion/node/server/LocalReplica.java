@@ -3,7 +3,7 @@ package io.stanchion.node.server;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.GroupClock;
-import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.cluster.GuardedCheckpoints;
 import io.stanchion.node.cluster.leader.RaftAdmin;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.raft.BatchSubmitter;
@@ -42,12 +42,8 @@ record LocalReplica(
 
     /** Builds all components without starting them. */
     static LocalReplica build(
-            NodeConfig config,
-            NodeStorage storage,
-            ClusterLinks links,
-            ReplicaEvents reports,
-            NodeEvents events,
-            CloseStack closeStack) {
+            NodeConfig config, NodeStorage storage, ClusterLinks links, ReplicaEvents reports, CloseStack closeStack) {
+
         LogBudget allowed = new LogBudget(
                         config.streaming().log().diskBytes(), SNAPSHOT_ENTRIES_MAX, SNAPSHOT_INTERVAL_NANOS)
                 .onDisk(DiskSpaceMonitor.total(storage.data().root()));
@@ -60,7 +56,7 @@ record LocalReplica(
                 new GroupClock(Clock.systemUTC(), links::clocks, links::size),
                 System::nanoTime,
                 reports,
-                links.checkpoints(),
+                new GuardedCheckpoints(links.checkpoints(), links, storage.data(), reports),
                 storage.space()::isTight,
                 reports::onSnapshotDue));
         RaftNode raft = new RaftNode(ComponentConfigs.raft(config), storage.data(), machine, links::stats, links.tls());
@@ -69,7 +65,7 @@ record LocalReplica(
         NodeDatabase database = storage.database();
         BatchSubmitter submitter = database.attach(machine, raft);
         BatchingProposer log = new BatchingProposer(
-                nodeId, storage.data(), ComponentConfigs.log(config), submitter, System::nanoTime, events::onFault);
+                nodeId, storage.data(), ComponentConfigs.log(config), submitter, System::nanoTime, reports::onFault);
         log.admitBy(database.admission());
         ImportWait importWait = new ImportWait(
                 config.streaming().waitsForImport(), links::hasPeerAwaitedImport, machine.view()::importPhase, log);

@@ -26,7 +26,7 @@ record NodeHealth(
                 .setReached(true)
                 .setVersion(Program.VERSION)
                 .setReady(notReady.isEmpty())
-                .setState(notReady.isEmpty() ? member.comparison().status().disagreement() : notReady)
+                .setState(notReady.isEmpty() ? member.warning() : notReady)
                 .setUptimeMillis(Duration.between(start, Instant.now()).toMillis())
                 .setConnections(Math.toIntExact(clients.gateway().metrics().connections()))
                 .setPublishedMessages(counted.messagesIn() + streams.messagesIn())

@@ -1,9 +1,11 @@
 package io.stanchion.node.server;
 
 import io.stanchion.node.server.jetstream.JetStreamNode;
+import io.stanchion.node.storage.LogMarks;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.ratis.RoleListener;
+import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +23,7 @@ final class ReplicaEvents implements RoleListener {
     private final List<RoleObserver> roleWatchers = new CopyOnWriteArrayList<>();
     private final List<DataObserver> dataWatchers = new CopyOnWriteArrayList<>();
     private final Runnable writeGuard;
+    private final LogMarks marks;
 
     /** Null if JetStream is off. It learns of a term before the term begins, so that it can still change the leader's settings. */
     private volatile @Nullable JetStreamNode jetStream;
@@ -57,7 +60,8 @@ final class ReplicaEvents implements RoleListener {
     }
 
     /** @param writeGuard see {@link RoleListener#beforeWrite} */
-    ReplicaEvents(Runnable writeGuard) {
+    ReplicaEvents(Runnable writeGuard, LogMarks marks) {
+        this.marks = marks;
         this.writeGuard = writeGuard;
     }
 
@@ -108,6 +112,11 @@ final class ReplicaEvents implements RoleListener {
     @Override
     public void beforeWrite() {
         writeGuard.run();
+    }
+
+    @Override
+    public void onCommitted(LogPosition entry) {
+        marks.commit(entry);
     }
 
     @Override

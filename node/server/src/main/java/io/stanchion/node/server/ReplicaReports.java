@@ -4,6 +4,7 @@ import io.stanchion.node.cluster.ClusterLinks;
 import io.stanchion.node.cluster.NodeEvents;
 import io.stanchion.node.cluster.Quarantine;
 import io.stanchion.node.digest.ReplicaComparison;
+import io.stanchion.node.raft.guard.LostCommitsException;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import java.io.IOException;
@@ -50,7 +51,11 @@ record ReplicaReports(
 
     @Override
     public void onFault(String what, Throwable cause) {
-        events.onFault(what, cause);
+        if (cause instanceof LostCommitsException loss) {
+            quarantine.onLostBatches(loss);
+        } else {
+            events.onFault(what, cause);
+        }
     }
 
     /**

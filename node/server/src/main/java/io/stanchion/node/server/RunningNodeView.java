@@ -132,6 +132,11 @@ record RunningNodeView(
     }
 
     @Override
+    public String alarm() {
+        return member.quarantine().alarm();
+    }
+
+    @Override
     public String quarantineReason() {
         return healthCheck.quarantineReason();
     }

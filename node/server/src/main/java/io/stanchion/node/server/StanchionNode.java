@@ -105,10 +105,11 @@ public final class StanchionNode implements AutoCloseable {
         this.timers = newTimers(closeStack);
         this.certificates = closeStack.add("certificates", new CertificateReloader(config));
         Accounts accounts = new Accounts(config.accounts().system());
-        ReplicaEvents reports = new ReplicaEvents(group::guardWrite);
+        ReplicaEvents reports =
+                new ReplicaEvents(group::guardWrite, storage.data().marks());
         this.links = new ClusterLinks(config, accounts, storage.data().incarnation());
 
-        this.replica = LocalReplica.build(config, storage, links, reports, events, closeStack);
+        this.replica = LocalReplica.build(config, storage, links, reports, closeStack);
         this.member = new ClusterMember(config, storage, links, replica, reports, events, timers, closeStack);
         this.lines = new StartupBanner(
                 config, () -> replica.machine().view().totals().channels());

@@ -15,6 +15,7 @@ public final class CommandTree {
             ClusterCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            RecoverCommand.class,
             CheckUpgradeCommand.class,
             ImportCommand.class,
             ExportCommand.class,

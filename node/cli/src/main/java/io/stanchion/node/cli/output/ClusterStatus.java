@@ -32,7 +32,8 @@ public record ClusterStatus(StatusReply seen, List<Row> rows) {
             if (!isReached) {
                 return "cannot be reached";
             }
-            return answer.getNotReadyReason().isEmpty() ? "ready" : answer.getNotReadyReason();
+            String state = answer.getNotReadyReason().isEmpty() ? "ready" : answer.getNotReadyReason();
+            return answer.getAlarm().isEmpty() ? state : state + "; " + answer.getAlarm();
         }
     }
 

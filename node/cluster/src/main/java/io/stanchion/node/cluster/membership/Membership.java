@@ -207,7 +207,7 @@ public final class Membership {
         }
         boolean wasMember = data.stage() == DataDirectory.Stage.MEMBER || data.stage() == DataDirectory.Stage.MOVING;
         if (data.hasLog()) {
-            LogCheck.LogRange logRange = data.inspectLog();
+            LogCheck.LogRange logRange = data.log().inspect();
             if (!wasMember || !logRange.isNothing() || LogCheck.hasMetadata(data.raft())) {
                 if (!rollbackDetector.compare(logRange, idsInLog(), this::waitFor)) {
                     throw removed();
@@ -296,7 +296,8 @@ public final class Membership {
         String reason = data.quarantineReason();
         if (others.all().isEmpty()) {
             throw new DataDirectoryException("data directory " + data.root() + " is corrupt (" + reason + ") and there"
-                    + " is no other node to get it from; restore it from a copy, or delete the file \""
+                    + " is no other node to get it from; restore it from a copy, run \"stanchion recover salvage\","
+                    + " or delete the file \""
                     + QuarantineDirectory.MARK
                     + "\" in it to start with the data as it is");
         }
@@ -310,7 +311,8 @@ public final class Membership {
         if (!peerProbe.retryUntilAccepted(
                 peers::removeVoter,
                 "waiting for a majority of the other nodes to do without this one, whose data in " + data.root()
-                        + " can't be trusted (" + reason + ") and stays untouched until then",
+                        + " can't be trusted (" + reason + ") and stays untouched until then; if they never will, see"
+                        + " \"stanchion help recover\"",
                 this::waitFor)) {
             throw new InterruptedException(STOPPED_WAITING);
         }
@@ -319,10 +321,11 @@ public final class Membership {
 
     /**
      * Only members report their progress. If another node remembers a report of this directory, the directory was a member's and this is an
-     * older copy of it.
+     * older copy of it. The others may have forgotten, so a directory in doubt also needs the word of a leader.
      */
     private void waitToBeAdded() throws IOException, InterruptedException {
-        if (rollbackDetector.peersHaveWatermark()) {
+        if (rollbackDetector.peersHaveWatermark()
+                || (!data.marks().doubt().isEmpty() && peerProbe.isListedByLeader(this::waitFor))) {
             log.warn("this data directory predates this node's membership; the node must rejoin the cluster");
             beginAnew();
         } else if (autoJoin == null) { // discovery finds a node at a new address under its old peer ID
@@ -365,6 +368,11 @@ public final class Membership {
             boolean isEnough = absent.stream().allMatch(keys::differs) || System.nanoTime() - began >= timeoutNanos;
             if (isEnough && (isUnknownToCluster || missing <= 0)) {
                 waitFor("");
+                if (!isUnknownToCluster && !absent.stream().allMatch(keys::differs) && !peerProbe.hasMetCluster()) {
+                    log.warn("beginning a new cluster without {}", String.join(", ", absent));
+                    // The absent nodes may be the rest of a cluster whose majority was emptied.
+                    data.log().skipToTerm(VoteFloor.unusedTerm(0));
+                }
                 return isUnknownToCluster ? PriorMembership.NON_MEMBER : PriorMembership.NONE;
             }
             waitFor(
@@ -457,11 +465,7 @@ public final class Membership {
             return true; // it was elected before it applied the entry that made it a member
         }
         PeerStateReply leaders = role.isMember() ? peerProbe.askLeader() : null;
-        return leaders != null
-                && leaders.getCommitted()
-                && leaders.getMembersList().stream()
-                        .anyMatch(member -> member.getNodeId().equals(data.nodeId())
-                                && member.getRaftId().equals(data.raftId()));
+        return leaders != null && leaders.getCommitted() && peerProbe.listsThisPeer(leaders);
     }
 
     /** Makes one attempt. Returns what this node waits for; empty if it is a member. */

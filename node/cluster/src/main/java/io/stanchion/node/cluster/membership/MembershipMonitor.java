@@ -25,6 +25,7 @@ public final class MembershipMonitor {
     private static final Logger log = LoggerFactory.getLogger(MembershipMonitor.class);
     private static final long ROUND_MILLIS = 1_000;
     private static final int LEADERLESS_ROUNDS = 3;
+    private static final int LEADERLESS_ROUNDS_IN_DOUBT = 30;
 
     private final DataDirectory data;
     private final GroupMember self;
@@ -34,7 +35,7 @@ public final class MembershipMonitor {
     private final PeerProbe peerProbe;
     private final Consumer<String> progress;
 
-    /** What {@link #monitor} reports. It returns after a removal and after a move. */
+    /** What {@link #monitor} reports. It returns after a removal, and when the node must restart. */
     public interface Events {
         /** A peer that did not answer at the start has shown that this node has lost data. Repeated while the condition lasts. */
         void onQuarantineRequired(String reason);
@@ -42,8 +43,8 @@ public final class MembershipMonitor {
         /** This node was removed from the cluster. */
         void onRemoved();
 
-        /** The other members have an old address of this node. It must restart with a new peer ID. */
-        void onMoved(String where);
+        /** This node must restart: it has moved, or must ask the other nodes about their logs again. */
+        void onRestartRequired(String reason);
     }
 
     /**
@@ -99,6 +100,10 @@ public final class MembershipMonitor {
                 role.stepDownIfMoved();
             } else if (++leaderless >= LEADERLESS_ROUNDS && wasRemovedOrMoved(peerProbe.askLeader(), events)) {
                 return;
+            } else if (leaderless >= LEADERLESS_ROUNDS_IN_DOUBT
+                    && !data.marks().doubt().isEmpty()) {
+                events.onRestartRequired("no node with the entries that this node may have lost was elected");
+                return;
             }
             TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS);
         }
@@ -143,7 +148,7 @@ public final class MembershipMonitor {
             return false;
         }
         data.move(self.toString());
-        events.onMoved("the cluster looks for this node at " + elsewhere.get() + ", and it is " + self);
+        events.onRestartRequired("the cluster looks for this node at " + elsewhere.get() + ", and it is " + self);
         return true;
     }
 

@@ -28,6 +28,9 @@ final class PeerProbe {
     private final BooleanSupplier stopped;
     private final EncryptionKeyCheck keys;
 
+    /** Whether a node that was asked has had a leader. */
+    private boolean hasMetCluster;
+
     /** @param stopped whether to give up waiting */
     PeerProbe(DataDirectory data, PeerAddresses others, Peers peers, BooleanSupplier stopped, EncryptionKeyCheck keys) {
         this.data = data;
@@ -53,7 +56,12 @@ final class PeerProbe {
         data.remember(
                 other, reply.getDirectoryId()); // if that node loses its log, it has to find a node that remembers it
         others.learn(reply);
+        hasMetCluster |= reply.getMembersCount() > 0;
         return reply;
+    }
+
+    boolean hasMetCluster() {
+        return hasMetCluster;
     }
 
     /**
@@ -82,6 +90,25 @@ final class PeerProbe {
         return reply.getMembersCount() > 0
                 && reply.getMembersList().stream()
                         .noneMatch(member -> member.getNodeId().equals(data.nodeId()));
+    }
+
+    boolean listsThisPeer(PeerStateReply reply) {
+        return reply.getMembersList().stream()
+                .anyMatch(member -> member.getNodeId().equals(data.nodeId())
+                        && member.getRaftId().equals(data.raftId()));
+    }
+
+    /** Whether this node is a member under its present peer ID. Blocks until a leader has answered. */
+    boolean isListedByLeader(Consumer<String> progress) throws DataDirectoryException, InterruptedException {
+        while (!stopped.getAsBoolean()) {
+            PeerStateReply leaders = askLeader();
+            if (leaders != null && leaders.getCommitted()) {
+                return listsThisPeer(leaders);
+            }
+            progress.accept("waiting for a leader to say whether this node is a member");
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+        throw new InterruptedException("stopped while waiting for a leader");
     }
 
     /** A request that only a leader can fulfil. */

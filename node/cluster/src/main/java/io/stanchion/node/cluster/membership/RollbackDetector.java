@@ -7,11 +7,14 @@ import io.stanchion.node.storage.LogCheck;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.Watermark;
+import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -32,6 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>Term and committed index only grow. If another node remembers higher values than this node has, this node's disk has lost data. Each
  * node must be asked before the first report to it, because a report overwrites what that node remembers.
  *
+ * <p>The nodes that answer may remember too little. So a node that cannot prove its log complete also waits for a {@link VoteFloor}.
+ *
  * <p>Owned by the thread that starts the node, later by the thread {@code membership}.
  */
 final class RollbackDetector {
@@ -47,6 +52,12 @@ final class RollbackDetector {
     private final Membership.Peers peers;
     private final BooleanSupplier stopped;
     private final Set<String> asked = new TreeSet<>();
+
+    /** The answers of the last round, by node ID. */
+    private final Map<String, PeerStateReply> lastAnswers = new TreeMap<>();
+
+    /** Whether an operator has accepted the log as it is. */
+    private boolean isForced;
 
     /** Members with a vote. A majority of them has to answer; this node counts as having answered. */
     private Set<String> voters = Set.of();
@@ -102,7 +113,7 @@ final class RollbackDetector {
     /**
      * Asks the other nodes how far this node's log was when they last heard of it, and compares. Blocks until a majority of the voters has
      * answered, and up to {@value #ANSWER_MILLIS} ms longer for the rest. The voters are those in the log, or those that the leader names
-     * if it answers.
+     * if it answers. If the log is in doubt, it blocks until a leader or all voters have answered.
      *
      * @param members node IDs of the members according to the log; if it lists none, those in the configuration file count
      * @param waitFor receives which answers are missing
@@ -111,7 +122,7 @@ final class RollbackDetector {
      * @throws CorruptDataException if this node has less than another node remembers
      */
     boolean compare(LogCheck.LogRange logRange, Set<String> members, Consumer<String> waitFor)
-            throws DataDirectoryException, CorruptDataException, InterruptedException {
+            throws IOException, InterruptedException {
         atStart = logRange;
         inLog = members;
         // A removed node that is still in the configuration file may never answer.
@@ -120,7 +131,9 @@ final class RollbackDetector {
             voters.add(data.nodeId());
         }
         askAll(logRange);
-        for (int leftOut = 0; missing() > 0 || !leaderWithoutThisNode.isEmpty(); askAll(logRange)) {
+        for (int leftOut = 0;
+                missing() > 0 || !leaderWithoutThisNode.isEmpty() || !trySetVoteFloor(logRange);
+                askAll(logRange)) {
             if (stopped.getAsBoolean()) {
                 throw new InterruptedException("stopped while waiting for other nodes");
             }
@@ -128,16 +141,59 @@ final class RollbackDetector {
             if (leftOut > ROUNDS_LEFT_OUT) {
                 return false;
             }
-            waitFor.accept(obstacle());
+            waitFor.accept(obstacle(logRange));
             TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
         }
+        data.log().clearForcedVote();
         waitFor.accept("");
         return true;
     }
 
-    private String obstacle() {
+    private boolean isInDoubt() {
+        return !data.marks().doubt().isEmpty();
+    }
+
+    private VoteFloor voteFloor(LogCheck.LogRange logRange) {
+        Set<String> otherVoters = new TreeSet<>(voters);
+        otherVoters.remove(data.nodeId());
+        return VoteFloor.of(end(logRange), logRange.term(), otherVoters, lastAnswers);
+    }
+
+    private LogPosition end(LogCheck.LogRange logRange) {
+        return logRange.end().max(data.marks().committed());
+    }
+
+    /** Returns false if the node has to wait. */
+    private boolean trySetVoteFloor(LogCheck.LogRange logRange) throws IOException {
+        if (!isInDoubt()) {
+            return true;
+        }
+        VoteFloor floor = voteFloor(logRange);
+        if (floor.obstacle().isEmpty()) {
+            data.log().skipToTerm(floor.term());
+        } else if (isForced) {
+            log.warn(
+                    "an operator lets this node vote without waiting for {}; acknowledged messages may be lost",
+                    floor.obstacle());
+            data.log().skipToTerm(VoteFloor.unusedTerm(floor.term()));
+        } else {
+            return false;
+        }
+        if (isForced) {
+            data.log().accept();
+        }
+        data.marks().voteFrom(floor.position(), end(logRange));
+        return true;
+    }
+
+    private String obstacle(LogCheck.LogRange logRange) {
         if (!leaderWithoutThisNode.isEmpty()) {
             return "node " + leaderWithoutThisNode + " leads a cluster without this node";
+        }
+        if (isInDoubt() && !isForced) {
+            return "waiting for " + voteFloor(logRange).obstacle()
+                    + ": this node cannot prove that its log is complete, because "
+                    + data.marks().doubt() + "; if the missing data is gone for good, see \"stanchion help recover\"";
         }
         Set<String> absent = new TreeSet<>(voters);
         absent.removeAll(asked);
@@ -166,13 +222,16 @@ final class RollbackDetector {
         return voters.size() / 2 + 1 - (int) present;
     }
 
-    /** Asks all nodes that have not answered yet, in parallel. */
+    /** Asks all nodes that have not answered yet, in parallel. A log in doubt needs the present answers of all. */
     private void askAll(LogCheck.LogRange logRange)
             throws DataDirectoryException, CorruptDataException, InterruptedException {
         leaderWithoutThisNode = "";
+        lastAnswers.clear();
+        isForced = isInDoubt() && data.log().isVoteForced();
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS);
-        List<String> absent =
-                others.all().stream().filter(other -> !asked.contains(other)).toList();
+        List<String> absent = others.all().stream()
+                .filter(other -> isInDoubt() || !asked.contains(other))
+                .toList();
         List<CompletableFuture<Optional<PeerStateReply>>> answers =
                 absent.stream().map(this::ask).toList();
         for (int i = 0; i < answers.size(); i++) {
@@ -183,6 +242,7 @@ final class RollbackDetector {
                 refuseToRunBeside(absent.get(i), answer.get());
                 compare(logRange, absent.get(i), answer.get());
                 asked.add(absent.get(i));
+                lastAnswers.put(absent.get(i), answer.get());
                 adoptVoters(absent.get(i), answer.get());
             }
         }
@@ -218,7 +278,7 @@ final class RollbackDetector {
                         .noneMatch(member -> member.getNodeId().equals(data.nodeId()));
     }
 
-    private static boolean isLeadersList(String other, PeerStateReply reply) {
+    static boolean isLeadersList(String other, PeerStateReply reply) {
         return reply.getLeader().equals(other) && reply.getCommitted() && reply.getMembersCount() > 0;
     }
 
@@ -277,6 +337,9 @@ final class RollbackDetector {
 
     /** Compares only what this node itself has reported. What a leader knows to be stored here grows while this node runs. */
     private void compare(LogCheck.LogRange logRange, String other, Watermark kept) throws CorruptDataException {
+        if (isForced) {
+            return;
+        }
         if (isOlderThan(kept)) {
             throw new CorruptDataException(
                     "it is older than what node " + other
@@ -301,7 +364,7 @@ final class RollbackDetector {
     }
 
     private long last(LogCheck.LogRange logRange) {
-        return Math.max(logRange.last(), data.lastInstalled());
+        return Math.max(logRange.last(), data.log().lastInstalled());
     }
 
     private static String lost(long last, long watermark, String other) {

@@ -63,6 +63,10 @@ public final class MetricsPage {
                 "stanchion_quarantined",
                 "1 if this node's data is not trusted, or being replaced",
                 () -> node.quarantineReason().isEmpty() ? 0 : 1);
+        gauge(
+                "stanchion_lost_commits",
+                "1 if this node has found that the cluster has lost committed entries",
+                () -> node.alarm().isEmpty() ? 0 : 1);
         counter("stanchion_raft_leader_changes", "Times that another leader was heard of", node::leaderChanges);
         counter(
                 "stanchion_raft_hand_overs",

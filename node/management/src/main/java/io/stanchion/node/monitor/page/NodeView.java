@@ -64,6 +64,9 @@ public interface NodeView {
     /** Why this node's data is not trusted; empty if it is. */
     String quarantineReason();
 
+    /** The alarm that the cluster has lost committed entries; empty if there is none. */
+    String alarm();
+
     /** Empty unless this node leads and has an SQL database. */
     Optional<SqlStatus> sql();
 

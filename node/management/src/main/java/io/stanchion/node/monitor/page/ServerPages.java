@@ -107,6 +107,10 @@ public final class ServerPages {
                     ? detailed(missing.get(), query)
                     : unwell(Page.NOT_FOUND, "unavailable", missing.get().error());
         }
+        String alarm = node.alarm();
+        if (!alarm.isEmpty()) {
+            return warning(alarm);
+        }
         String disagreement = node.comparison().disagreement();
         // It is unknown which replica is wrong, so clients may use this one.
         return disagreement.isEmpty() ? liveness() : warning(disagreement);

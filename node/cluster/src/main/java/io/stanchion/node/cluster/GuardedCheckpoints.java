@@ -1,0 +1,29 @@
+package io.stanchion.node.cluster;
+
+import io.stanchion.node.cluster.membership.Membership;
+import io.stanchion.node.raft.guard.LogReports;
+import io.stanchion.node.raft.guard.LostCommitsException;
+import io.stanchion.node.storage.DataDirectory;
+import io.stanchion.raftsm.ratis.RoleListener;
+import io.stanchion.raftsm.store.CheckpointSource;
+import io.stanchion.raftsm.store.LogPosition;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Refuses the checkpoint of a leader that lacks entries which this node knows to be committed. It would replace their last copy. */
+public record GuardedCheckpoints(
+        CheckpointSource source, Membership.Peers peers, DataDirectory data, RoleListener listener)
+        implements CheckpointSource {
+    @Override
+    public LogPosition pull(String nodeId, long atLeastIndex, Path target) throws IOException {
+        try {
+            LogReports.requireCommitted(
+                    data.marks().committed(),
+                    peers.peerState(nodeId, data.directoryId()).getLog());
+        } catch (LostCommitsException loss) {
+            listener.onCorruption(String.valueOf(loss.getMessage()), loss);
+            throw new IOException(loss);
+        }
+        return source.pull(nodeId, atLeastIndex, target);
+    }
+}

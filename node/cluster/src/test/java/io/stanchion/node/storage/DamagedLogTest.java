@@ -1,0 +1,200 @@
+package io.stanchion.node.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.store.LogPosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a node can find out about its log without the other nodes, and what can be salvaged. */
+class DamagedLogTest {
+    private static final int LAST = 9;
+    private static final List<String> ALONE = List.of("a");
+    private static final List<String> CLUSTER = List.of("a", "b", "c");
+
+    @TempDir
+    private Path root;
+
+    private DataDirectory open() throws IOException {
+        return DataDirectory.open(root, "orders", "a", Encryption.off(), 1);
+    }
+
+    private void writeLog(long marked, List<String> members) throws IOException {
+        try (DataDirectory data = open()) {
+            LogFiles.write(data, LAST, marked, members);
+        }
+    }
+
+    private String doubtAtStart() throws IOException {
+        try (DataDirectory data = open()) {
+            data.log().inspect();
+            data.log().storeMarks();
+            return data.marks().doubt();
+        }
+    }
+
+    @Test
+    void shouldRefuseALogThatWasCutAnywhereBeforeItsMarkAndLeaveItAsItIs() throws IOException {
+        writeLog(LAST, ALONE);
+        try (DataDirectory data = open()) {
+            data.log().allowCuttingDamagedTail();
+            for (int bytes = LogFiles.offsetOf(LAST + 1) - 1;
+                    bytes >= 0;
+                    bytes -= bytes > LogFiles.offsetOf(LAST - 1) ? 1 : 29) {
+                LogFiles.truncate(root, bytes);
+                assertThatThrownBy(data.log()::inspect).hasMessageContaining("this node has confirmed entry 9");
+                assertThat(LogFiles.segment(root)).hasSize(bytes);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, LAST})
+    void shouldNoticeAndRepairEveryFlippedBitOfAnEntry(int index) throws IOException {
+        writeLog(LAST, ALONE);
+        byte[] intact = Arrays.copyOf(Files.readAllBytes(LogFiles.segment(root)), LogFiles.offsetOf(LAST + 2));
+        int begin = LogFiles.offsetOf(index);
+        int bits = LogFiles.frame(index).length * Byte.SIZE;
+        for (int bit = 0; bit < bits; bit++) {
+            byte[] bytes = intact.clone();
+            bytes[begin + bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            SegmentBytes segment = new SegmentBytes(bytes);
+
+            assertThat(segment.frameAt(begin)).isNull();
+            assertThat(index < LAST && segment.isTornAt(begin, index))
+                    .as("entries follow")
+                    .isFalse();
+            assertThat(segment.tryRepair(begin, index)).as("bit %d", bit).isNotNull();
+            assertThat(bytes).isEqualTo(intact);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldHaveNoDoubtAfterAKillDuringAWrite() throws IOException {
+        writeLog(LAST - 1, CLUSTER);
+        LogFiles.kill(root);
+        LogFiles.truncate(root, LogFiles.offsetOf(LAST) + 50);
+
+        assertThat(doubtAtStart()).isEmpty();
+    }
+
+    @Test
+    void shouldStayInDoubtAcrossRestartsUntilItHasCaughtUp() throws IOException {
+        writeLog(LAST, CLUSTER);
+        LogFiles.cutPower(root);
+        assertThat(doubtAtStart()).contains("lost power");
+
+        for (int reached : List.of(11, 12)) {
+            assertThat(doubtAtStart()).contains("has not caught up");
+            try (DataDirectory data = open()) {
+                data.marks()
+                        .voteFrom(new LogPosition(1, 12), data.log().inspect().end());
+                LogFiles.write(data, reached, reached, CLUSTER);
+            }
+        }
+        assertThat(doubtAtStart()).isEmpty();
+    }
+
+    @Test
+    void shouldBeInDoubtWhenItsMarksAreDamagedOrGone() throws IOException {
+        writeLog(LAST, CLUSTER);
+        Files.write(root.resolve(LogMarksFile.NAME), new byte[512]);
+        assertThat(doubtAtStart()).contains("is corrupt");
+
+        Files.delete(root.resolve(LogMarksFile.NAME));
+        assertThat(doubtAtStart()).contains("cannot be read");
+    }
+
+    @Test
+    void shouldCutOffAHoleBehindItsMarkOnlyIfItCanAskOtherNodes() throws IOException {
+        leaveAHole(ALONE);
+        assertThatThrownBy(this::doubtAtStart).isInstanceOf(CorruptDataException.class);
+
+        leaveAHole(CLUSTER);
+        byte[] before = Files.readAllBytes(LogFiles.segment(root));
+        assertThat(doubtAtStart()).contains("unreadable");
+        assertThat(root.resolve("cut-log")).hasBinaryContent(before);
+    }
+
+    private void leaveAHole(List<String> members) throws IOException {
+        writeLog(4, members);
+        LogFiles.cutPower(root);
+        LogFiles.flip(root, LogFiles.offsetOf(6), LogFiles.frame(6)[0]);
+    }
+
+    @Test
+    void shouldNotMissEntriesThatALeaderHasReplaced() throws IOException {
+        try (DataDirectory data = open()) {
+            LogFiles.write(data, LAST, 4, CLUSTER);
+            data.marks().confirm(1, LAST);
+            data.marks().truncate(2, 7);
+            assertThatThrownBy(() -> data.marks().confirm(1, LAST)).hasMessageContaining("replaces these entries");
+        }
+        LogFiles.truncate(root, LogFiles.offsetOf(7));
+
+        assertThat(doubtAtStart()).isEmpty();
+    }
+
+    @Test
+    void shouldRememberTheStartsOfTheLatestTerms() throws IOException {
+        try (DataDirectory data = open()) {
+            data.log().storeMarks();
+            for (int index = 2; index < 100; index++) {
+                data.marks().commit(new LogPosition(index / 2, index));
+            }
+        }
+        try (DataDirectory data = open()) {
+            assertThat(data.marks().termStarts())
+                    .hasSize(LogMarksFile.TERM_STARTS_MAX)
+                    .endsWith(new LogPosition(49, 98));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, 9, 0", "255, 2, 4, 4", "255, 5, 9, 0", "255, 9, 9, 0"})
+    void shouldSalvageUpToTheFirstEntryThatIsNeitherRepairedNorInTheDatabase(
+            int mask, long applied, long last, long skipped) throws IOException {
+        writeLog(LAST, ALONE);
+        LogFiles.flip(root, LogFiles.offsetOf(5) + 50, mask);
+        byte[] damaged = Files.readAllBytes(LogFiles.segment(root));
+
+        try (DataDirectory data = open()) {
+            LogSalvage.Result result = new LogSalvage(data, new LogPosition(1, applied)).run();
+
+            assertThat(result.last()).isEqualTo(last);
+            assertThat(result.skipped()).isEqualTo(skipped);
+            assertThat(LogFiles.segment(result.original())).hasBinaryContent(damaged);
+        }
+        assertThat(doubtAtStart()).isNotEmpty();
+    }
+
+    @Test
+    void shouldDeleteNoQuarantinedDataUntilAnOperatorEndsTheAlarm() throws IOException {
+        Path oldest = Files.createDirectory(root.resolve("quarantined-20200101T000000Z"));
+        Files.createDirectory(root.resolve("quarantined-20200102T000000Z"));
+        try (DataDirectory data = open()) {
+            data.raiseAlarm("entry 7 is lost");
+            data.markForQuarantine("entry 7");
+            data.quarantine("a");
+        }
+        try (DataDirectory data = open()) {
+            assertThat(oldest).exists();
+            assertThat(data.alarm()).startsWith("entry 7 is lost");
+            Files.delete(root.resolve("lost-commits"));
+            assertThat(data.alarm()).isEmpty();
+        }
+    }
+}
