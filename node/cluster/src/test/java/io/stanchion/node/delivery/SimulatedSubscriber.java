@@ -58,7 +58,7 @@ final class SimulatedSubscriber {
 
     /**
      * First deliveries that were also sent to a half-open connection. Its node forwards them from its prefetch buffer, so the leader's
-     * redelivery takes a shorter way and may arrive before them.
+     * redeliveries and later messages take a shorter way and may arrive before them.
      */
     private final BitSet forwarded = new BitSet();
 
@@ -164,11 +164,11 @@ final class SimulatedSubscriber {
             if (seenUnflagged.get(sequence) || (seen.get(sequence) && !forwarded.get(sequence))) {
                 throw new AssertionError("message " + sequence + " has come again without the redelivered flag");
             }
-            if (sequence < highestUnflagged) {
+            if (sequence < highestUnflagged && !forwarded.get(sequence)) {
                 throw new AssertionError("message " + sequence + " has come after " + highestUnflagged
                         + " without the redelivered flag");
             }
-            highestUnflagged = sequence;
+            highestUnflagged = Math.max(highestUnflagged, sequence);
             seenUnflagged.set(sequence);
         }
         highest = Math.max(highest, sequence);
