@@ -53,6 +53,7 @@ class IsolationIT {
         String known = """
                 LIMITS/MANY_SUBJECTS/PULL_CONSUMERS/MANY_UNMATCHED/CREATE_CONSUMER/ONE_AT_LEADER
                 LIMITS/PURGED_SUBJECTS/NONE/WILDCARD/EXPECTED_SEQUENCE/ONE_AT_LEADER
+                LIMITS/PURGED_SUBJECTS/NONE/WILDCARD/EXPECTED_SEQUENCE/MANY_AT_EACH_NODE
                 """;
         return System.getProperty("attack", known).replace(',', '\n').lines().map(Attack::parse);
     }
