@@ -45,18 +45,19 @@ public final class SubjectFilter {
         }
 
         public boolean matches(ByteString subject) {
-            return isLiteral() ? text.equals(subject) : matchesFrom(0, subject, 0);
+            return isLiteral() ? text.equals(subject) : matchesFrom(0, new Tokens(subject), 0);
         }
 
         /** Reads no more of the pattern than of the subject. */
-        private boolean matchesFrom(int start, ByteString subject, int subjectStart) {
+        private boolean matchesFrom(int start, Tokens tokens, int subjectStart) {
+            ByteString subject = tokens.subject;
             int at = start;
             int subjectAt = subjectStart;
             while (at <= text.size() && subjectAt <= subject.size()) {
                 if (isRest(text, at)) {
                     return true;
                 }
-                int subjectEnd = tokenEnd(subject, subjectAt);
+                int subjectEnd = tokens.endOf(subjectAt);
                 if (isOneToken(text, at)) {
                     at += 2;
                 } else if (compareTokens(text, at, subject, subjectAt) == 0) {
@@ -76,6 +77,31 @@ public final class SubjectFilter {
                 shape |= isOneToken(text, at) ? 1L << token : 0;
             }
             return shape;
+        }
+    }
+
+    /** Finds the end of each token of a long subject once. Otherwise a thousand wildcards would each read the same token of 4 KB. */
+    private static final class Tokens {
+        private static final int SHORT_BYTES_MAX = 128;
+
+        private final ByteString subject;
+
+        /** By the start of a token; 0 if it is not known yet. Null for a short subject. */
+        private final int @Nullable [] ends;
+
+        Tokens(ByteString subject) {
+            this.subject = subject;
+            ends = subject.size() <= SHORT_BYTES_MAX ? null : new int[subject.size() + 1];
+        }
+
+        int endOf(int start) {
+            if (ends == null) {
+                return tokenEnd(subject, start);
+            }
+            if (ends[start] == 0) {
+                ends[start] = tokenEnd(subject, start);
+            }
+            return ends[start];
         }
     }
 
@@ -194,14 +220,15 @@ public final class SubjectFilter {
     }
 
     public boolean matches(ByteString subject) {
-        return patterns.size() == 1 ? patterns.get(0).matches(subject) : matchesAny(sorted, 0, subject, 0);
+        return patterns.size() == 1 ? patterns.get(0).matches(subject) : matchesAny(sorted, 0, new Tokens(subject), 0);
     }
 
     /** @param candidates are sorted, and have the same text before {@code at}, which matches the subject before {@code subjectAt} */
-    private static boolean matchesAny(List<Pattern> candidates, int at, ByteString subject, int subjectAt) {
+    private static boolean matchesAny(List<Pattern> candidates, int at, Tokens tokens, int subjectAt) {
+        ByteString subject = tokens.subject;
         if (candidates.size() <= COMPARED_MAX) {
             for (Pattern pattern : candidates) {
-                if (pattern.matchesFrom(at, subject, subjectAt)) {
+                if (pattern.matchesFrom(at, tokens, subjectAt)) {
                     return true;
                 }
             }
@@ -210,12 +237,12 @@ public final class SubjectFilter {
             return candidates.get(0).text.size() < at;
         }
         List<Pattern> rest = withToken(candidates, at, REST, 0);
-        int next = tokenEnd(subject, subjectAt) + 1;
+        int next = tokens.endOf(subjectAt) + 1;
         return (!rest.isEmpty() && isRest(rest.get(0).text, at))
-                || matchesAny(withToken(candidates, at, ONE_TOKEN, 0), at + 2, subject, next)
+                || matchesAny(withToken(candidates, at, ONE_TOKEN, 0), at + 2, tokens, next)
                 || (!isOneToken(subject, subjectAt)
                         && matchesAny(
-                                withToken(candidates, at, subject, subjectAt), at + next - subjectAt, subject, next));
+                                withToken(candidates, at, subject, subjectAt), at + next - subjectAt, tokens, next));
     }
 
     private static List<Pattern> withToken(List<Pattern> candidates, int at, ByteString text, int start) {

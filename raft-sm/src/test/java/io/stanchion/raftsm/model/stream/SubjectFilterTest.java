@@ -8,7 +8,9 @@ import io.stanchion.testkit.SeededTest;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class SubjectFilterTest {
     /** Some sort before the separator, and some make a malformed pattern. */
@@ -49,5 +51,17 @@ class SubjectFilterTest {
             }
         }
         return wanted.length == tokens.length;
+    }
+
+    @Test
+    void shouldMatchALongSubjectWithPatternsThatSkipTheSameToken() {
+        SubjectFilter filter = SubjectFilter.of(IntStream.range(0, 20)
+                .mapToObj(i -> (i % 2 == 0 ? "a" : "*") + ".*.f" + i)
+                .toList());
+        String start = "a." + "x".repeat(4_000);
+
+        assertThat(filter.matches(ByteString.copyFromUtf8(start + ".f18"))).isTrue();
+        assertThat(filter.matches(ByteString.copyFromUtf8(start + ".f20"))).isFalse();
+        assertThat(filter.matches(ByteString.copyFromUtf8(start + "."))).isFalse();
     }
 }
