@@ -69,10 +69,10 @@ final class ClientLogin {
 
     private String claimedUser = "";
 
-    /** The account that counts the client; null before CONNECT. */
+    /** The account that counts the client; null before its first operation. */
     private @Nullable Account entered;
 
-    /** The memory charge for the connection itself; null before CONNECT. */
+    /** The memory charge for the connection itself; null before its first operation. */
     private @Nullable Charge charge;
 
     private int jwtLength;
@@ -319,16 +319,11 @@ final class ClientLogin {
             return;
         }
         become(found);
-        if (found != null && !tryEnter(authorizer.account())) {
-            token.failAsTooMany();
-            return;
-        }
         if (found != null) {
-            if (!tryCharge(found)) {
-                return;
+            if (tryAdmit(found)) {
+                onAccepted.run();
+                connection.resume();
             }
-            onAccepted.run();
-            connection.resume();
             return;
         }
         if (proven != null) {
@@ -340,14 +335,32 @@ final class ClientLogin {
                 loopContext.loop().schedule(this::refuse, Math.max(0, REFUSAL_MILLIS - passed), TimeUnit.MILLISECONDS);
     }
 
+    /** Whether the client has a user, and counts against the limits of that user's account. */
+    boolean isAdmitted() {
+        return user != null && entered != null;
+    }
+
+    /** Called before any operation but CONNECT, which a client without credentials may omit. Returns false if it has closed the connection. */
+    boolean tryAdmit() {
+        User present = user;
+        if (present == null) {
+            connection.failLogin("authentication error");
+            return false;
+        }
+        return entered != null || tryAdmit(present);
+    }
+
     /** A repeated CONNECT may move the client to another account. */
-    private boolean tryEnter(Account account) {
+    private boolean tryAdmit(User present) {
         leaveAccount();
+        Account account = authorizer.account();
         if (!account.tryAddClient(token.limits().connections())) {
+            token.failAsTooMany();
             return false;
         }
         entered = account;
-        return true;
+        connection.updater().moveTo(account);
+        return tryCharge(present);
     }
 
     /** Closes the connection, and returns false, if its user or its account would exceed its share of the memory. */

@@ -104,6 +104,9 @@ final class ClientOperations implements NatsSink {
     @Override
     public void onConnect(byte[] json) {
         pings.onConnect();
+        if (!readThrottle.job().mayContinue()) {
+            parser.pause();
+        }
         try {
             options.merge(json);
         } catch (IOException e) {
@@ -146,7 +149,12 @@ final class ClientOperations implements NatsSink {
 
     @Override
     public void onPublish(PublishFrame frame) {
-        pings.onActivity();
+        if (frame.isLarge()) {
+            onOperation();
+        } else if (!mayContinue(frame.contentLength())) {
+            parser.postponePublish();
+            return;
+        }
         SubjectMatch match = loopContext
                 .matchCache()
                 .find(authorizer.router(), frame.line(), frame.subjectStart(), frame.subjectLength());
@@ -176,6 +184,18 @@ final class ClientOperations implements NatsSink {
         if (frame.isLarge() && !match.reachesService()) {
             connection.largeInput().pauseUntilDelivered();
         }
+    }
+
+    /** Only a small publish can be postponed. Any other operation runs, and the pause follows it. */
+    private void onOperation() {
+        if (!mayContinue(0)) {
+            parser.pause();
+        }
+    }
+
+    private boolean mayContinue(int messageBytes) {
+        pings.onActivity();
+        return readThrottle.job().mayContinue(pings.lastActivityNanos(), messageBytes);
     }
 
     /** Acks never wait, because they do not go through the log. A large message has waited for its memory already. */
@@ -223,7 +243,6 @@ final class ClientOperations implements NatsSink {
 
     private void publish(Message message, SubjectMatch match) {
         boolean taken;
-        loopContext.takeCongestion();
         subscriptions.beginPublish(message);
         try {
             taken = authorizer.router().publish(message, match);
@@ -232,9 +251,6 @@ final class ClientOperations implements NatsSink {
         }
         if (!taken && message.reply() != null && options.noResponders() && gateway.isInterestComplete()) {
             writeNoResponders(message.subject(), message.reply());
-        }
-        if (loopContext.takeCongestion()) {
-            readThrottle.pauseBriefly();
         }
     }
 
@@ -250,7 +266,7 @@ final class ClientOperations implements NatsSink {
 
     @Override
     public void onSub(byte[] subject, byte @Nullable [] queueGroup, byte[] sid) {
-        pings.onActivity();
+        onOperation();
         if (subscribingEnded) {
             return;
         }
@@ -281,10 +297,10 @@ final class ClientOperations implements NatsSink {
 
     @Override
     public void onUnsub(byte[] sid, int max) {
-        pings.onActivity();
+        onOperation();
         ClientSubscription subscription = subscriptions.find(Subject.ofBytes(sid));
         if (subscription != null) {
-            loopContext.drainBefore(); // messages that were published before this UNSUB still arrive
+            writer.outbound().appendQueued(); // messages that were published before this UNSUB still arrive
             subscription.limit(max);
         }
         writer.acknowledge();
@@ -292,8 +308,8 @@ final class ClientOperations implements NatsSink {
 
     @Override
     public void onPing() {
-        pings.onActivity();
-        loopContext.drainBefore();
+        onOperation();
+        writer.outbound().appendQueued();
         writer.write(NatsWriter.pong());
         if (connected && !firstPongSent) {
             firstPongSent = true;

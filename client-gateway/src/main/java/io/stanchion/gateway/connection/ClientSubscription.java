@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One SUB of a client. Publishers on any thread claim a delivery; the connection's event loop writes it.
  *
- * <p>Invariant: once a maximum is set, no more than {@code max} deliveries are claimed. Deliveries that were claimed but not written when
+ * <p>Invariant: once a maximum is set, no more than {@code max} deliveries are written. Deliveries that were claimed but not written when
  * the subscription ends are dropped, so that no message follows the PONG after an UNSUB.
  */
 final class ClientSubscription implements Subscriber {
@@ -103,10 +103,6 @@ final class ClientSubscription implements Subscriber {
         return table == other;
     }
 
-    OutboundBuffer outbound() {
-        return writer.outbound();
-    }
-
     Subject sid() {
         return sid;
     }
@@ -159,17 +155,30 @@ final class ClientSubscription implements Subscriber {
                 || !tryClaim()) {
             return false;
         }
-        writer.loopContext().deliver(this, JetStreamDelivery.forClient(message));
+        Message shown = JetStreamDelivery.forClient(message);
+        OutboundBuffer outbound = writer.outbound();
+        int budgetBytes = QueuedDelivery.budgetBytes(shown);
+        if (outbound.mayAppend(budgetBytes)) {
+            write(shown);
+        } else if (outbound.tryReserve(budgetBytes)) {
+            shown.content().retain();
+            outbound.enqueue(new QueuedDelivery.OfMessage(this, shown, budgetBytes));
+        }
         return true;
     }
 
     @Override
     public void deliver(MessagePage page) {
-        if (max != NO_MAX) {
-            Subscriber.super.deliver(page);
-        } else if (!closed && isVisible(page.message(0))) { // they differ only in their contents
-            claimed.addAndGet(page.count());
-            writer.loopContext().deliver(this, page);
+        // The messages differ only in their contents.
+        if (closed || !isVisible(page.message(0)) || claimed.getAndAdd(page.count()) >= max) {
+            return;
+        }
+        OutboundBuffer outbound = writer.outbound();
+        int budgetBytes = page.length() + page.count() * OutboundBuffer.OVERHEAD_BYTES;
+        if (outbound.mayAppend(budgetBytes)) {
+            write(page);
+        } else if (outbound.tryReserve(budgetBytes)) {
+            outbound.enqueue(new QueuedDelivery.OfPage(this, page, budgetBytes));
         }
     }
 
@@ -264,13 +273,18 @@ final class ClientSubscription implements Subscriber {
     void limit(long limit) {
         max = limit;
         if (written >= limit) {
+            deactivate(); // before the next operation of the client
             table.remove(this);
         }
     }
 
+    /** Accepts no more messages. The router knows the subscription until {@link #deactivate}. */
     void close() {
         closed = true;
-        deactivate();
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     private boolean tryClaim() {

@@ -75,6 +75,9 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     /** Why the connection is draining; null if it is not. */
     private @Nullable CloseReason drainReason;
 
+    /** Why the socket has closed, while input that was read before still waits; otherwise null. */
+    private @Nullable CloseReason lostReason;
+
     private int decoderBufferBytes;
     private boolean connectAccepted;
     private boolean closed;
@@ -112,8 +115,8 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         this.operations = new ClientOperations(
                 this, gateway, parser, writer, subscriptions, readThrottle, pings, stats, login, authorizer);
         this.updater = new ConnectionUpdater(
-                this, name, gateway, loopContext, parser, writer, subscriptions, login, authorizer);
-        this.beforeLogin = new PreLoginSink(this, login, operations);
+                this, name, gateway, readThrottle, parser, writer, subscriptions, login, authorizer);
+        this.beforeLogin = new PreLoginSink(login, operations);
     }
 
     /** The connection ID that INFO and monitoring show. */
@@ -181,12 +184,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
 
     /** Any thread: the client's subscriptions, read asynchronously on its event loop. */
     CompletableFuture<List<InterestStatus>> interests() {
-        CompletableFuture<List<InterestStatus>> answer = new CompletableFuture<>();
-        boolean asked = loopContext.tryExecute(() -> answer.complete(subscriptions.statuses()));
-        if (!asked) {
-            answer.complete(List.of());
-        }
-        return answer;
+        return subscriptions.statuses();
     }
 
     /** The client has sent a valid CONNECT. Another one may follow. */
@@ -225,7 +223,9 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     }
 
     void read(ByteBuf bytes) {
-        parser.feed(bytes, sink());
+        if (!closed) {
+            readThrottle.feed(parser, bytes, sink());
+        }
     }
 
     void onReadComplete(int decoderBytes) {
@@ -242,7 +242,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     }
 
     private NatsSink sink() {
-        NatsSink sink = login.isRequired() ? beforeLogin : operations;
+        NatsSink sink = login.isAdmitted() ? operations : beforeLogin;
         return ProtocolTrace.isOn() ? trace.wrap(sink) : sink;
     }
 
@@ -275,14 +275,20 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         fail(logged, "Stale Connection", CloseReason.STALE_CONNECTION);
     }
 
-    /** Executes the input that was kept, beginning with a postponed request. */
+    /** Executes the input that was kept, beginning with a postponed request, in the turn of the account. */
     void continueParsing() {
+        readThrottle.job().run();
+    }
+
+    void parseKeptInput() {
         if (!paused) {
             parser.resume(sink());
             countIncompleteBytes();
-            if (inputEnded) {
-                onInputEnded();
-            }
+        }
+        if (lostReason != null) {
+            onSocketClosed(lostReason);
+        } else if (inputEnded && !paused) {
+            onInputEnded();
         }
     }
 
@@ -291,17 +297,30 @@ public final class Connection implements BufferHolder, LargeInput.Source {
      * health checks send PING, shut down their output at once, and wait for PONG.
      */
     void onInputEnded() {
-        if (!closed && (paused || readThrottle.isWaitingForService())) {
+        if (!closed && (paused || readThrottle.isWaitingForService() || readThrottle.isWaitingForTurn())) {
             inputEnded = true; // handled after the preceding operations have run
             return;
         }
         lingeringClose.onInputEnded();
-        loopContext.drainBefore();
+        outbound.appendQueued();
         close(drainReason != null ? drainReason : CloseReason.CLIENT_CLOSED);
     }
 
+    /** A client that publishes and exits may reset its connection. What was read before is still executed. */
     void onSocketClosed(CloseReason reason) {
+        if (readThrottle.isWaitingForTurn()) {
+            lostReason = reason;
+            operations.endSubscribing();
+            subscriptions.removeAll();
+            outbound.dispose();
+            return;
+        }
+        lostReason = null;
         end(drainReason != null ? drainReason : reason);
+        releaseSocket();
+    }
+
+    private void releaseSocket() {
         parser.close();
         outbound.dispose();
         lingeringClose.onClosed();
@@ -341,8 +360,9 @@ public final class Connection implements BufferHolder, LargeInput.Source {
                 pings.stop();
                 operations.endSubscribing();
                 operations.order().onDraining(readThrottle.isWaitingForService());
-                subscriptions.deactivateAll();
-                var unused = loopContext.loop().schedule(this::endOutput, SETTLE_MILLIS, TimeUnit.MILLISECONDS);
+                subscriptions.deactivateAll(() -> {
+                    var unused = loopContext.loop().schedule(this::endOutput, SETTLE_MILLIS, TimeUnit.MILLISECONDS);
+                });
             }
         });
     }
@@ -350,7 +370,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     /** By now, every publisher that matched a subscription of this client before its deactivation has enqueued its message. */
     private void endOutput() {
         if (!closed) {
-            loopContext.drainBefore();
+            outbound.appendQueued();
             outbound.whenDrained(() -> {
                 outbound.dispose();
                 lingeringClose.awaitClient();
@@ -361,7 +381,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     /** Any thread: closes the connection after flushing its pending output. */
     public void closeFromServer(CloseReason reason) {
         loopContext.tryExecute(() -> {
-            loopContext.drainBefore();
+            outbound.appendQueued();
             close(reason);
         });
     }
@@ -425,7 +445,8 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     }
 
     private void abort(CloseReason reason) {
-        if (end(reason) && reason.isSlowConsumer()) {
+        boolean keepsInput = reason == CloseReason.WRITE_ERROR && readThrottle.isWaitingForTurn();
+        if (!keepsInput && end(reason) && reason.isSlowConsumer()) {
             reportSlowConsumer(reason);
         }
         outbound.dispose();
@@ -448,7 +469,11 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         log.debug("{} - Client connection closed: {}", name, reason.text());
         parser.stop();
         largeInput.close();
+        readThrottle.job().stopWaiting();
         readThrottle.stopWaitingForService();
+        if (lostReason != null) {
+            loopContext.tryExecute(this::releaseSocket); // the parser may be running
+        }
         pings.stop();
         login.stop();
         operations.order().onClosed(port.info().lameDuck());

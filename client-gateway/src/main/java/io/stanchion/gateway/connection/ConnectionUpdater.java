@@ -4,6 +4,7 @@ import io.stanchion.gateway.connection.access.ClientAuthorizer;
 import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.flow.LoopAccount;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsWriter;
 import io.stanchion.gateway.wire.ServerInfo;
@@ -19,6 +20,7 @@ final class ConnectionUpdater {
     private final ConnectionName name;
     private final GatewayState gateway;
     private final EventLoopContext loopContext;
+    private final ReadThrottle readThrottle;
     private final NatsParser parser;
     private final ClientWriter writer;
     private final SubscriptionTable subscriptions;
@@ -29,7 +31,7 @@ final class ConnectionUpdater {
             Connection connection,
             ConnectionName name,
             GatewayState gateway,
-            EventLoopContext loopContext,
+            ReadThrottle readThrottle,
             NatsParser parser,
             ClientWriter writer,
             SubscriptionTable subscriptions,
@@ -38,7 +40,8 @@ final class ConnectionUpdater {
         this.connection = connection;
         this.name = name;
         this.gateway = gateway;
-        this.loopContext = loopContext;
+        this.loopContext = writer.loopContext();
+        this.readThrottle = readThrottle;
         this.parser = parser;
         this.writer = writer;
         this.subscriptions = subscriptions;
@@ -81,6 +84,14 @@ final class ConnectionUpdater {
 
     void limitParser() {
         parser.limit(gateway.limits().controlLineMaxBytes(), login.isRequired() ? 0 : payloadLimit());
+    }
+
+    /** From now on, the connection uses the time of this account. */
+    void moveTo(Account account) {
+        LoopAccount shares = loopContext.account(account.name());
+        readThrottle.job().moveTo(shares.input());
+        writer.outbound().moveTo(shares);
+        subscriptions.moveTo(shares);
     }
 
     private int payloadLimit() {

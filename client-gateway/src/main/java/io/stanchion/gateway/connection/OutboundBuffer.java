@@ -6,19 +6,24 @@ import io.netty.channel.ChannelFuture;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.DeliveryQueue;
+import io.stanchion.gateway.core.flow.Job;
+import io.stanchion.gateway.core.flow.LoopAccount;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.wire.MessageLine;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The queue of bytes that wait to be written to one client or link, and the limits on it. Owned by the connection's event loop; other threads
- * reserve space.
+ * reserve space, and queue their deliveries. Writing takes the time of the account, see {@link LoopAccount}.
  *
  * <p>Protocol lines and short payloads are copied into chunks; long payloads are queued without a copy. Netty gets one batch at a time. So
  * while a client does not read, its messages accumulate here in a few full chunks, and not in Netty in thousands of small buffers.
@@ -58,6 +63,8 @@ public final class OutboundBuffer {
     private final long pendingMaxBytes;
     private final long writeDeadlineMillis;
     private final ArrayDeque<ByteBuf> chunks = new ArrayDeque<>();
+    private final DeliveryQueue<QueuedDelivery> deliveries;
+    private final Job job;
     /** Appended, but not yet written to the socket. */
     private final AtomicLong pendingBytes = new AtomicLong();
     /** Reserved by other threads and not yet appended. */
@@ -82,6 +89,11 @@ public final class OutboundBuffer {
     private boolean disposed;
     private @Nullable Runnable onDrained;
 
+    /** All that has left {@link #pendingBytes} so far. */
+    private long writtenBytes;
+
+    private Runnable onProgress = () -> {};
+
     /** @param drop aborts the connection of a slow consumer; may be called on any thread, and more than once */
     public OutboundBuffer(
             Channel socket, EventLoopContext loopContext, ConnectionLimits limits, Consumer<CloseReason> drop) {
@@ -91,6 +103,28 @@ public final class OutboundBuffer {
         this.limits = limits;
         this.pendingMaxBytes = limits.pendingMaxBytes();
         this.writeDeadlineMillis = limits.writeDeadlineMillis();
+        this.deliveries = new DeliveryQueue<>(loopContext.beforeLogin());
+        this.job = new Job(loopContext.beforeLogin().output(), Backpressure.Policy.NEVER, this::writeInTurn);
+    }
+
+    public void moveTo(LoopAccount account) {
+        deliveries.moveTo(account);
+        job.moveTo(account.output());
+    }
+
+    /** The position after the bytes that were appended so far. */
+    public long endPosition() {
+        return writtenBytes + pendingBytes.getPlain();
+    }
+
+    /** The position up to which the socket has taken the bytes. */
+    public long writtenPosition() {
+        return writtenBytes;
+    }
+
+    /** Sets a listener for changes of {@link #writtenPosition}. */
+    public void onProgress(Runnable listener) {
+        onProgress = listener;
     }
 
     /** Any thread. */
@@ -109,7 +143,8 @@ public final class OutboundBuffer {
 
     /** Any thread: whether a publisher that can wait may send more. */
     public boolean isWritable() {
-        return pendingBytes() < pendingMaxBytes / WRITABLE_SHARE;
+        return pendingBytes() < pendingMaxBytes / WRITABLE_SHARE
+                && !deliveries.account().isFull();
     }
 
     /** Any thread: reserves space for a delivery that is appended later. Returns false, and aborts the connection, for a slow consumer. */
@@ -120,17 +155,45 @@ public final class OutboundBuffer {
             drop.accept(CloseReason.SLOW_CONSUMER_PENDING_BYTES);
             return false;
         }
-        reportIfCongested(after);
+        reportIfSlow(after, bytes);
         return true;
     }
 
-    /** Any thread: whether deliveries for this buffer wait in the queue of the event loop. */
-    public boolean hasReserved() {
-        return reservedBytes.get() > 0;
+    /** Any thread: whether the caller may append a delivery itself. Otherwise it must reserve space, and {@link #enqueue} the delivery. */
+    public boolean mayAppend(int bytes) {
+        return loopContext.loop().inEventLoop() && reservedBytes.get() == 0 && Job.hasTimeToCopy(bytes);
     }
 
-    void returnReserved(int bytes) {
-        reservedBytes.addAndGet(-bytes);
+    /** Any thread. The delivery must have reserved its space. */
+    public void enqueue(QueuedDelivery delivery) {
+        if (deliveries.add(delivery)) {
+            loopContext.markForFlush(this);
+        }
+        Backpressure.onAdded(deliveries.account(), OVERHEAD_BYTES);
+    }
+
+    /** Appends the deliveries that are queued now. They come first, because their publisher may have caused what is written next. */
+    public void appendQueued() {
+        appendQueuedWhile(bytes -> true);
+    }
+
+    private void appendQueuedWhile(IntPredicate mayContinue) {
+        if (reservedBytes.get() > 0 && appendBatch(mayContinue)) {
+            deliveries.takeBatch();
+            appendBatch(mayContinue);
+        }
+    }
+
+    /** Returns false if it was stopped. */
+    private boolean appendBatch(IntPredicate mayContinue) {
+        for (QueuedDelivery next = deliveries.poll(); next != null; next = deliveries.poll()) {
+            reservedBytes.addAndGet(-next.budgetBytes());
+            next.write();
+            if (!mayContinue.test(next.budgetBytes())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public void append(byte[] bytes) {
@@ -209,8 +272,15 @@ public final class OutboundBuffer {
     }
 
     void flush() {
+        job.run();
+    }
+
+    private void writeInTurn() {
+        touched = true; // the flush follows at once
+        appendQueuedWhile(bytes -> Job.hasTimeToCopy(bytes) || job.mayContinue());
         touched = false;
         writeOn();
+        reportDrained();
     }
 
     /** Runs the callback once, when everything appended has been written to the socket. */
@@ -230,6 +300,7 @@ public final class OutboundBuffer {
         }
         chunks.forEach(ByteBuf::release);
         chunks.clear();
+        appendQueued(); // only releases them
     }
 
     private boolean checkPendingLimit(int bytes) {
@@ -241,13 +312,13 @@ public final class OutboundBuffer {
             drop.accept(CloseReason.SLOW_CONSUMER_PENDING_BYTES);
             return false;
         }
-        reportIfCongested(after);
+        reportIfSlow(after, bytes);
         return true;
     }
 
-    private void reportIfCongested(long bytes) {
-        if (bytes > pendingMaxBytes / 4 * 3) {
-            EventLoopContext.reportCongestion();
+    private void reportIfSlow(long queuedBytes, int addedBytes) {
+        if (queuedBytes > pendingMaxBytes / 4 * 3) {
+            Backpressure.onSlowSubscriber(addedBytes);
         }
     }
 
@@ -331,7 +402,7 @@ public final class OutboundBuffer {
         largeBytes.addAndGet(-count);
         if (!next.isReadable()) {
             chunks.remove().release();
-            pendingBytes.setOpaque(pendingBytes.getPlain() - LARGE_OVERHEAD_BYTES);
+            countWritten(LARGE_OVERHEAD_BYTES);
         }
         return piece;
     }
@@ -351,16 +422,23 @@ public final class OutboundBuffer {
     }
 
     private void onBatchWritten(ChannelFuture future) {
-        pendingBytes.setOpaque(pendingBytes.getPlain() - (batchBytes - pieceBytes));
+        countWritten(batchBytes - pieceBytes);
         pieceBytes = 0;
         batchBytes = 0;
         if (!future.isSuccess()) {
             log.debug("cannot write to {}: {}", socket.remoteAddress(), String.valueOf(future.cause()));
             drop.accept(CloseReason.WRITE_ERROR);
-            return;
+        } else if (writing) {
+            reportDrained();
+        } else {
+            flush();
         }
-        writeOn();
-        reportDrained();
+    }
+
+    private void countWritten(long bytes) {
+        pendingBytes.setOpaque(pendingBytes.getPlain() - bytes);
+        writtenBytes += bytes;
+        onProgress.run();
     }
 
     private void reportDrained() {

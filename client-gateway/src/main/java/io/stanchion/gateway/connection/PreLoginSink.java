@@ -5,25 +5,19 @@ import io.stanchion.gateway.wire.ProtocolViolation;
 import io.stanchion.gateway.wire.PublishFrame;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts only CONNECT from a client that must log in. Any other operation closes the connection. Owned by the connection's event loop. */
+/**
+ * Passes on CONNECT, and admits the client to its account before any other operation. That closes the connection of a client that must log in.
+ * Owned by the connection's event loop.
+ */
 final class PreLoginSink implements NatsSink {
-    private final Connection connection;
+
     private final ClientLogin login;
     private final NatsSink next;
 
-    PreLoginSink(Connection connection, ClientLogin login, NatsSink next) {
-        this.connection = connection;
+    PreLoginSink(ClientLogin login, NatsSink next) {
+
         this.login = login;
         this.next = next;
-    }
-
-    /** The client may have logged in with an operation that came in the same packet. */
-    private boolean mayForward() {
-        if (login.isRequired()) {
-            connection.failLogin("authentication error");
-            return false;
-        }
-        return true;
     }
 
     @Override
@@ -33,42 +27,42 @@ final class PreLoginSink implements NatsSink {
 
     @Override
     public void onInfo(byte[] json) {
-        if (mayForward()) {
+        if (login.tryAdmit()) {
             next.onInfo(json);
         }
     }
 
     @Override
     public void onPublish(PublishFrame frame) {
-        if (mayForward()) {
+        if (login.tryAdmit()) {
             next.onPublish(frame);
         }
     }
 
     @Override
     public void onSub(byte[] subject, byte @Nullable [] queueGroup, byte[] sid) {
-        if (mayForward()) {
+        if (login.tryAdmit()) {
             next.onSub(subject, queueGroup, sid);
         }
     }
 
     @Override
     public void onUnsub(byte[] sid, int max) {
-        if (mayForward()) {
+        if (login.tryAdmit()) {
             next.onUnsub(sid, max);
         }
     }
 
     @Override
     public void onPing() {
-        if (mayForward()) {
+        if (login.tryAdmit()) {
             next.onPing();
         }
     }
 
     @Override
     public void onPong() {
-        if (mayForward()) {
+        if (login.tryAdmit()) {
             next.onPong();
         }
     }
@@ -77,7 +71,7 @@ final class PreLoginSink implements NatsSink {
     public void onViolation(ProtocolViolation violation, String details) {
         boolean isOther =
                 violation == ProtocolViolation.UNKNOWN_OPERATION || violation == ProtocolViolation.PAYLOAD_TOO_BIG;
-        if (!isOther || mayForward()) {
+        if (!isOther || login.tryAdmit()) {
             next.onViolation(violation, details);
         }
     }

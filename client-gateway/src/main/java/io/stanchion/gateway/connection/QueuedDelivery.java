@@ -6,15 +6,14 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 
-/** A delivery to a connection or link of another event loop. It has reserved space in the receiver's outbound buffer. */
+/** A delivery that waits for the event loop of a connection or link. It has reserved space in the receiver's outbound buffer. */
 public interface QueuedDelivery {
-    OutboundBuffer outbound();
 
     /** What is reserved. */
     int budgetBytes();
 
-    /** Writes the delivery, on the event loop of the connection. Returns the number of messages. */
-    int write();
+    /** Writes the delivery, on the event loop of the connection. */
+    void write();
 
     /** What to reserve for a message. The content of a large message has reserved its memory already. */
     static int budgetBytes(Message message) {
@@ -28,29 +27,19 @@ public interface QueuedDelivery {
 
     /** Retains the content. */
     record OfMessage(ClientSubscription subscription, Message message, int budgetBytes) implements QueuedDelivery {
-        @Override
-        public OutboundBuffer outbound() {
-            return subscription.outbound();
-        }
 
         @Override
-        public int write() {
+        public void write() {
             subscription.write(message);
             message.content().release();
-            return 1;
         }
     }
 
     record OfPage(ClientSubscription subscription, MessagePage page, int budgetBytes) implements QueuedDelivery {
-        @Override
-        public OutboundBuffer outbound() {
-            return subscription.outbound();
-        }
 
         @Override
-        public int write() {
+        public void write() {
             subscription.write(page);
-            return page.count();
         }
     }
 }

@@ -1,21 +1,26 @@
 package io.stanchion.gateway.connection;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.Job;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
+import io.stanchion.gateway.wire.NatsParser;
+import io.stanchion.gateway.wire.NatsSink;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pauses the reading of a client's socket (back-pressure). The pause is a few milliseconds when the client publishes faster than a
- * subscriber reads. It lasts until {@link #release} while a password is checked or the first publish waits.
+ * Pauses the reading of a client's socket (back-pressure). The input is a {@link Job}, so it waits for the turn of its account, and
+ * for the queues that it fills. The pause lasts until {@link #release} while a password is checked or the first publish waits.
  *
  * <p>While the streaming service is saturated, a request is admitted only within the allowance of its connection, user and account. So light
  * publishers, connects and subscribes need not wait for heavy publishers. Any other request stays in the input buffer of its connection until
  * the saturation ends, where {@link MemoryGuard} counts it. Owned by the connection's event loop.
  */
 final class ReadThrottle {
-    private static final long CONGESTION_PAUSE_MILLIS = 5;
+    private static final long BRIEF_PAUSE_MILLIS = 5;
 
     /** Per connection, until the saturation ends. Its first request may be larger. */
     private static final int ALLOWANCE_BYTES_MAX = 128 << 10;
@@ -27,7 +32,8 @@ final class ReadThrottle {
     private final Channel socket;
     private final EventLoopContext loopContext;
     private final GatewayState gateway;
-    private boolean congested;
+    private final Job job;
+    private boolean pausedBriefly;
     private boolean waitingForService;
     private boolean held;
 
@@ -41,10 +47,46 @@ final class ReadThrottle {
         this.socket = socket;
         this.loopContext = loopContext;
         this.gateway = gateway;
+        this.job = new Job(loopContext.beforeLogin().input(), Backpressure.Policy.CLIENT, this::onTurn);
+    }
+
+    Job job() {
+        return job;
+    }
+
+    /** Whether input that was read waits for the turn of its account, or for a backlog. */
+    boolean isWaitingForTurn() {
+        return job.isWaiting();
+    }
+
+    /** Executes as much input as the job may. The parser keeps the rest. */
+    void feed(NatsParser parser, ByteBuf bytes, NatsSink sink) {
+        if (job.tryBegin()) {
+            try {
+                parser.feed(bytes, sink);
+            } finally {
+                job.end();
+            }
+        } else {
+            parser.pause();
+            parser.feed(bytes, sink);
+        }
+        if (job.isWaiting()) {
+            apply();
+        }
+    }
+
+    private void onTurn() {
+        try {
+            connection.parseKeptInput();
+            apply();
+        } catch (RuntimeException e) {
+            socket.pipeline().fireExceptionCaught(e);
+        }
     }
 
     boolean isPaused() {
-        return congested || waitingForService || held;
+        return pausedBriefly || waitingForService || held || job.isWaiting();
     }
 
     void hold() {
@@ -58,10 +100,10 @@ final class ReadThrottle {
     }
 
     void pauseBriefly() {
-        if (!congested) {
-            congested = true;
+        if (!pausedBriefly) {
+            pausedBriefly = true;
             apply();
-            var unused = loopContext.loop().schedule(this::onPauseOver, CONGESTION_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = loopContext.loop().schedule(this::onPauseOver, BRIEF_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -99,7 +141,7 @@ final class ReadThrottle {
     }
 
     private void onPauseOver() {
-        congested = false;
+        pausedBriefly = false;
         apply();
     }
 

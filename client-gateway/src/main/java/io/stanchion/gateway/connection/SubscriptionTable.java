@@ -10,6 +10,9 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.LoopAccount;
+import io.stanchion.gateway.core.flow.TaskQueue;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.SubscriptionCost;
@@ -17,6 +20,7 @@ import io.stanchion.gateway.wire.NatsWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,15 +40,21 @@ final class SubscriptionTable {
     private final ClientAuthorizer authorizer;
     private final ClientMemory memory;
 
-    /** Changes only while no memory is charged. */
+    /** Changes only while the table is empty. */
     private ClientMemory.Owner owner = ClientMemory.Owner.of("", "", 0);
 
     private long takenBytes;
     private final Map<Subject, ClientSubscription> bySid = new ShrinkingMap<>();
+
+    /** Changes the router for many subscriptions, which can take seconds. An ended subscription is charged until it has left the router. */
+    private final TaskQueue cleanup;
     /** A publisher names the same inbox for every PubAck. Null after a new subscription, which may be to that inbox. */
     private @Nullable Subject lastReserved;
 
     private @Nullable Message publishing;
+
+    /** Whether a renewal is queued and has not begun. It also covers later changes. */
+    private boolean isRenewingImports;
 
     SubscriptionTable(
             ConnectionName connection,
@@ -58,6 +68,11 @@ final class SubscriptionTable {
         this.stats = stats;
         this.memory = gateway.clientMemory();
         this.authorizer = authorizer;
+        this.cleanup = new TaskQueue(writer.loopContext().beforeLogin().cleanup(), Backpressure.Policy.NEVER);
+    }
+
+    void moveTo(LoopAccount account) {
+        cleanup.moveTo(account.cleanup());
     }
 
     /** The error text if the client may not make this subscription; null if it may. */
@@ -171,41 +186,62 @@ final class SubscriptionTable {
      * @param onEnded called with the subject of each ended subscription
      */
     void onImportsChanged(Consumer<Subject> onEnded) {
-        for (ClientSubscription subscription : List.copyOf(bySid.values())) {
-            long bytes = memoryBytes(subscription.pattern(), subscription.queueGroup(), subscription.sid());
-            long more = bytes - subscription.memoryBytes();
-            if (more <= 0) {
-                release(-more);
-            } else if (!tryTake(more)) {
-                remove(subscription);
-                onEnded.accept(subscription.pattern());
-                writer.writeError(TOO_MANY);
-                continue;
-            }
-            subscription.charge(bytes);
-            subscription.subscribeToImports();
+        if (!isRenewingImports) {
+            isRenewingImports = true;
+            cleanup.execute(() -> {
+                isRenewingImports = false;
+                bySid.values().forEach(subscription -> cleanup.add(() -> renewImports(subscription, onEnded)));
+            });
         }
+    }
+
+    private void renewImports(ClientSubscription subscription, Consumer<Subject> onEnded) {
+        if (subscription.isClosed()) {
+            return;
+        }
+        long bytes = memoryBytes(subscription.pattern(), subscription.queueGroup(), subscription.sid());
+        long more = bytes - subscription.memoryBytes();
+        if (more <= 0) {
+            release(-more);
+        } else if (!tryTake(more)) {
+            remove(subscription);
+            onEnded.accept(subscription.pattern());
+            writer.writeError(TOO_MANY);
+            return;
+        }
+        subscription.charge(bytes);
+        subscription.subscribeToImports();
     }
 
     /** Does nothing if the subscription is not in the table any more. */
     void remove(ClientSubscription subscription) {
         if (bySid.remove(subscription.sid(), subscription)) {
-            count(-1);
-            release(subscription.memoryBytes());
-            subscription.close();
+            end(subscription);
+            cleanup.run();
         }
     }
 
     void removeAll() {
-        count(-bySid.size());
-        release(takenBytes);
-        bySid.values().forEach(ClientSubscription::close);
+        bySid.values().forEach(this::end);
         bySid.clear();
+        cleanup.run();
+    }
+
+    private void end(ClientSubscription subscription) {
+        count(-1);
+        subscription.close();
+        takenBytes -= subscription.memoryBytes();
+        ClientMemory.Owner charged = owner;
+        cleanup.add(() -> {
+            subscription.deactivate();
+            memory.release(charged, subscription.memoryBytes());
+        });
     }
 
     /** Stops routing to these subscriptions. Messages that were already routed to them are still written. */
-    void deactivateAll() {
-        bySid.values().forEach(ClientSubscription::deactivate);
+    void deactivateAll(Runnable whenDone) {
+        bySid.values().forEach(subscription -> cleanup.add(subscription::deactivate));
+        cleanup.execute(whenDone);
     }
 
     /** A subscription of this client that matches the subject; null if there is none. */
@@ -235,7 +271,9 @@ final class SubscriptionTable {
     }
 
     private boolean isOwn(Subscriber subscriber) {
-        return subscriber instanceof ClientSubscription subscription && subscription.isIn(this);
+        return subscriber instanceof ClientSubscription subscription
+                && subscription.isIn(this)
+                && !subscription.isClosed();
     }
 
     /** Marks a message as the client's own until {@link #endPublish}, so that its subscriptions can recognise an echo. */
@@ -256,7 +294,16 @@ final class SubscriptionTable {
         return message == publishing && !writer.options().echo();
     }
 
-    List<InterestStatus> statuses() {
+    /** Any thread. */
+    CompletableFuture<List<InterestStatus>> statuses() {
+        CompletableFuture<List<InterestStatus>> answer = new CompletableFuture<>();
+        if (!writer.loopContext().tryExecute(() -> answer.complete(readStatuses()))) {
+            answer.complete(List.of());
+        }
+        return answer;
+    }
+
+    private List<InterestStatus> readStatuses() {
         return bySid.values().stream()
                 .map(subscription -> subscription.status(connection.id()))
                 .toList();

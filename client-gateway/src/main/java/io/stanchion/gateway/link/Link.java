@@ -10,6 +10,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.flow.LoopAccount;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.link.status.LinkIdentity;
@@ -56,6 +57,9 @@ public final class Link {
 
     /** Is charged for the buffers and large messages of routes and super-cluster links, which have all accounts. No account has this name. */
     public static final ClientMemory.Owner TRUSTED_OWNER = new ClientMemory.Owner("", "links", 0);
+
+    /** Routes and super-cluster links together get the time of one account. The name of an account has no spaces. */
+    private static final String SHARED_LINKS = "shared links";
 
     private final LinkContext context;
     private final GatewayState gateway;
@@ -163,7 +167,7 @@ public final class Link {
         return loopContext.loop().schedule(() -> runIfOpen(task), delayMillis, TimeUnit.MILLISECONDS);
     }
 
-    private void runIfOpen(Runnable task) {
+    void runIfOpen(Runnable task) {
         try {
             if (!isClosed()) {
                 task.run();
@@ -227,6 +231,9 @@ public final class Link {
             return false;
         }
         wasEstablished = true;
+        LoopAccount shares = loopContext.account(protocol.namesAccount() ? SHARED_LINKS : charged.account());
+        input.moveTo(shares);
+        output.buffer().moveTo(shares);
         input.parser().acceptTraffic();
         pings.timer().onConnect();
         log.info("{} - {} connection created", this, protocol.title());
@@ -310,13 +317,13 @@ public final class Link {
     }
 
     public void sendInterest(InterestLine line) {
-        output.send(line);
+        output.send(output.ownWindows().plain(), line);
     }
 
     /** The arguments are those of {@link io.stanchion.gateway.link.wire.MessageFrame}. The message is borrowed. */
     public void sendMessage(
             @Nullable Subject spokeCluster, @Nullable Subject account, Message message, List<Subject> queues) {
-        output.send(spokeCluster, account, message, queues);
+        output.send(output.ownWindows().plain(), spokeCluster, account, message, queues);
     }
 
     /** Completes on the event loop when the other server has read all earlier output, and has answered a PING. Fails if the link ends first. */
@@ -382,7 +389,7 @@ public final class Link {
         login.stop();
         pings.stop();
         bindings.values().forEach(LinkBinding::close);
-        loopContext.drainBefore();
+        output.close();
         output.buffer().whenDrained(() -> lingeringClose.close(reason));
         context.links().onClosed(this, reason);
         logEnd(reason);

@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
+import io.stanchion.gateway.core.flow.SendWindows;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.core.forwarding.InterestFilter;
 import io.stanchion.gateway.core.forwarding.LinkPeer;
@@ -33,6 +34,7 @@ public final class LinkBinding {
     private final Link link;
     private final Predicate<Message> accepts;
     private final AccountLink accountLink;
+    private final SendWindows.OfAccount windows;
 
     /** Null on a leaf link. */
     private final @Nullable Subject nameOnWire;
@@ -50,6 +52,7 @@ public final class LinkBinding {
     LinkBinding(Link link, Account account, Hop hop, String spokeCluster, Login login, Predicate<Message> accepts) {
         this.link = link;
         this.accepts = accepts;
+        this.windows = link.output().windowsOf(account);
         this.nameOnWire = link.protocol().namesAccount() ? Subject.of(account.name()) : null;
         this.sender = new Sender.Remote(login);
         this.accountLink = account.attach(hop, spokeCluster, login, new Outlet());
@@ -68,12 +71,12 @@ public final class LinkBinding {
         @Override
         public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
             beforeSend.accept(message);
-            link.sendMessage(onWire(spokeCluster), nameOnWire, message, queueGroups);
+            link.output().send(windows.windowOf(message), onWire(spokeCluster), nameOnWire, message, queueGroups);
         }
 
         @Override
         public boolean isWritable() {
-            return link.isWritable();
+            return windows.isWritable() && (nameOnWire != null || link.isWritable());
         }
 
         @Override
@@ -117,7 +120,7 @@ public final class LinkBinding {
     }
 
     private void sendInterest(Subject pattern, @Nullable Subject queue, String spokeCluster, int weight) {
-        link.sendInterest(new InterestLine(onWire(spokeCluster), nameOnWire, pattern, queue, weight));
+        link.output().send(windows.plain(), new InterestLine(onWire(spokeCluster), nameOnWire, pattern, queue, weight));
     }
 
     /** Event loop: records interest of the other server. Closes the link if its interest exceeds its share of the memory. */

@@ -2,11 +2,13 @@ package io.stanchion.gateway.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.stanchion.gateway.connection.EventLoopContext;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.Job;
+import io.stanchion.gateway.core.flow.LoopAccount;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -27,8 +29,6 @@ import org.slf4j.LoggerFactory;
 final class LinkInput implements LinkSink {
     private static final Logger log = LoggerFactory.getLogger(LinkInput.class);
 
-    private static final long CONGESTION_PAUSE_MILLIS = 5;
-
     /** The answers to more could fill the memory for output, for which nobody is charged yet. */
     private static final int HANDSHAKE_OPERATIONS_MAX = 64;
 
@@ -45,10 +45,11 @@ final class LinkInput implements LinkSink {
     private final Link link;
     private final Channel socket;
     private final GatewayState gateway;
-    private final EventLoopContext loopContext;
+
     private final LargeLinkInput largeInput;
     private final int lineMaxBytes;
     private final Set<Pause> pauses = EnumSet.noneOf(Pause.class);
+    private final Job job;
     private LinkParser parser;
     private int handshakeOperations;
     private boolean hasReadConnect;
@@ -61,18 +62,26 @@ final class LinkInput implements LinkSink {
         DIALECT,
         LARGE_MEMORY,
         LARGE_TRANSFER,
-        /** Stops only the socket. What has been read is still parsed. */
-        CONGESTION
+        /** The {@link Job} waits for its turn, or for a backlog. */
+        JOB
     }
 
     LinkInput(Link link, Channel socket, GatewayState gateway, ConnectionLimits limits) {
         this.link = link;
         this.socket = socket;
         this.gateway = gateway;
-        this.loopContext = link.loopContext();
+
         this.largeInput = new LargeLinkInput(link, gateway, limits.writeDeadlineMillis());
         this.lineMaxBytes = LinkParser.lineMaxBytes(limits.controlLineMaxBytes());
         this.parser = newParser();
+        this.job = new Job(
+                link.loopContext().beforeLogin().input(),
+                link.protocol().namesAccount() ? Backpressure.Policy.SHARED_LINK : Backpressure.Policy.SERVER,
+                () -> link.runIfOpen(this::parseKeptInput));
+    }
+
+    void moveTo(LoopAccount account) {
+        job.moveTo(account.input());
     }
 
     private LinkParser newParser() {
@@ -93,12 +102,25 @@ final class LinkInput implements LinkSink {
         parser = newParser();
     }
 
+    /** The handshake is read without a turn: it is short, and a pause must not separate INFO from the start of TLS. */
     void read(ByteBuf input) {
-        loopContext.takeCongestion();
-        parser.feed(input, this);
-        if (loopContext.takeCongestion() && !pauses.contains(Pause.CONGESTION)) {
-            pause(Pause.CONGESTION); // a receiver is nearly a slow consumer
-            var unused = link.schedule(() -> resume(Pause.CONGESTION), CONGESTION_PAUSE_MILLIS);
+        if (!link.wasEstablished() || link.isClosed()) {
+            parser.feed(input, this);
+        } else if (job.tryBegin()) {
+            try {
+                parser.feed(input, this);
+            } finally {
+                job.end();
+            }
+        } else {
+            pause(Pause.JOB);
+            parser.feed(input, this);
+        }
+    }
+
+    private void afterTraffic() {
+        if (!job.mayContinue()) {
+            pause(Pause.JOB);
         }
     }
 
@@ -114,7 +136,7 @@ final class LinkInput implements LinkSink {
     /** The other server has closed its side. What it has sent before is executed first. */
     void onEnded() {
         hasEnded = true;
-        if (link.isClosed() || !isParsingPaused()) {
+        if (link.isClosed() || !isPaused()) {
             link.onInputEnded();
         }
     }
@@ -122,14 +144,20 @@ final class LinkInput implements LinkSink {
     void pause(Pause reason) {
         pauses.add(reason);
         socket.config().setAutoRead(false);
-        if (isParsingPaused()) {
-            parser.pause();
-        }
+        parser.pause();
     }
 
     /** Must not be called by the parser's sink. */
     void resume(Pause reason) {
-        if (!pauses.remove(reason) || isParsingPaused()) {
+        if (pauses.remove(reason) && !isPaused()) {
+            pauses.add(Pause.JOB);
+            job.run();
+        }
+    }
+
+    private void parseKeptInput() {
+        pauses.remove(Pause.JOB);
+        if (isPaused()) {
             return;
         }
         parser.resume(this);
@@ -140,15 +168,17 @@ final class LinkInput implements LinkSink {
         }
     }
 
-    boolean isPaused() {
+    /** Whether reading may be paused for long. The job reads again within a second. */
+    boolean isHeld() {
+        return pauses.stream().anyMatch(reason -> reason != Pause.JOB);
+    }
+
+    private boolean isPaused() {
         return !pauses.isEmpty();
     }
 
-    private boolean isParsingPaused() {
-        return pauses.size() > (pauses.contains(Pause.CONGESTION) ? 1 : 0);
-    }
-
     void close() {
+        job.stopWaiting();
         parser.close();
         largeInput.close();
         if (hasEnded) {
@@ -216,6 +246,7 @@ final class LinkInput implements LinkSink {
     public void onInterest(InterestLine line) {
         hasNewTraffic = true;
         link.dialect().onInterest(line);
+        afterTraffic();
     }
 
     @Override
@@ -227,6 +258,7 @@ final class LinkInput implements LinkSink {
         if (frame.isLarge()) {
             largeInput.awaitTransfers(frame.content());
         }
+        afterTraffic();
     }
 
     @Override

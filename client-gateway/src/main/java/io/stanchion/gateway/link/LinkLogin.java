@@ -59,7 +59,7 @@ final class LinkLogin {
 
     /** Input is paused while this node checks a password or a JWT. A slow check is not the fault of the other server. */
     private void onTimeout() {
-        if (link.input().isPaused()) {
+        if (link.input().isHeld()) {
             start();
             return;
         }

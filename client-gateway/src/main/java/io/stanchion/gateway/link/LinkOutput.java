@@ -2,19 +2,22 @@ package io.stanchion.gateway.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.stanchion.gateway.connection.EventLoopContext;
 import io.stanchion.gateway.connection.OutboundBuffer;
 import io.stanchion.gateway.connection.QueuedDelivery;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.flow.SendWindows;
+import io.stanchion.gateway.core.flow.SendWindows.Window;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkParser;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.link.wire.LinkWriter;
 import io.stanchion.gateway.service.RateLimitedLog;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,21 +28,30 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes to one link. Any thread may send; the link's event loop owns the writer and the buffer.
  *
- * <p>Other threads use the queue of that loop, and reserve their bytes in the buffer first. The loop itself writes directly only if nothing is
+ * <p>Other threads reserve their bytes in the buffer, and use its queue of deliveries. The loop itself writes directly only if nothing is
  * queued for this link. So if one send happens before another, on whichever threads, the lines have that order: the interest in a reply precedes
  * its request. A send never runs other work, so it is safe under the lock of a router.
+ *
+ * <p>Publishers wait for the window of their account. If senders that cannot wait fill the buffer, a leaf link is closed as a slow consumer. A
+ * link that all accounts share drops the messages of the one account instead.
  */
 final class LinkOutput {
     private static final Logger log = LoggerFactory.getLogger(LinkOutput.class);
 
-    private static final RateLimitedLog longLines = new RateLimitedLog(log::warn);
+    private static final RateLimitedLog skipped = new RateLimitedLog(log::warn);
+
+    /** Divisors of {@code max_pending}. On a shared link, other accounts wait behind each window. */
+    private static final int SHARED_WINDOW_PART = 64;
+
+    private static final int LEAF_WINDOW_PART = 16;
 
     final SingleWriterCounter messages = new SingleWriterCounter();
     final SingleWriterCounter bytes = new SingleWriterCounter();
     final AtomicLong oversized = new AtomicLong();
 
     private final Link link;
-    private final EventLoopContext loopContext;
+    private final SendWindows windows;
+    private final ArrayDeque<Receipt> receipts = new ArrayDeque<>();
     private final OutboundBuffer outbound;
     private final LinkWriter writer;
     private final int lineMaxBytes;
@@ -47,16 +59,51 @@ final class LinkOutput {
     private volatile boolean withHeaders;
     private volatile long payloadMaxBytes = Long.MAX_VALUE;
 
+    /** Bytes that leave their window when the socket has taken the output up to this position. */
+    private record Receipt(long position, Window window, long bytes) {}
+
     LinkOutput(Link link, Channel socket, ConnectionLimits limits) {
         this.link = link;
-        this.loopContext = link.loopContext();
-        this.outbound = new OutboundBuffer(socket, loopContext, limits, link::abort);
+        int windowPart = link.protocol().namesAccount() ? SHARED_WINDOW_PART : LEAF_WINDOW_PART;
+        this.windows = new SendWindows(limits.pendingMaxBytes(), limits.pendingMaxBytes() / windowPart, () -> false);
+        this.outbound = new OutboundBuffer(socket, link.loopContext(), limits, link::abort);
+        outbound.onProgress(this::releaseWritten);
         this.writer = new LinkWriter(link.protocol());
         this.lineMaxBytes = LinkParser.lineMaxBytes(limits.controlLineMaxBytes());
     }
 
     OutboundBuffer buffer() {
         return outbound;
+    }
+
+    SendWindows.OfAccount windowsOf(Account account) {
+        return windows.of(account.name());
+    }
+
+    /** For what the link sends by itself. */
+    SendWindows.OfAccount ownWindows() {
+        return windows.of("");
+    }
+
+    private void onAppended(Window window, int itemBytes) {
+        long awaited = window.onSent(itemBytes);
+        if (awaited > 0) {
+            receipts.add(new Receipt(outbound.endPosition(), window, awaited));
+            releaseWritten();
+        }
+    }
+
+    private void releaseWritten() {
+        while (!receipts.isEmpty() && receipts.element().position <= outbound.writtenPosition()) {
+            Receipt written = receipts.remove();
+            written.window.release(written.bytes);
+        }
+    }
+
+    /** Appends what is queued, and lets the waiting publishers go on. */
+    void close() {
+        outbound.appendQueued();
+        windows.close();
     }
 
     LinkWriter writer() {
@@ -96,17 +143,20 @@ final class LinkOutput {
         sendLine(line.length, () -> outbound.append(line));
     }
 
-    void send(InterestLine line) {
+    void send(Window window, InterestLine line) {
         int lineBytes = length(line.spokeCluster())
                 + length(line.account())
                 + line.pattern().length()
                 + length(line.queue());
+        int itemBytes = lineBytes + SendWindows.ITEM_BYTES;
+        window.add(itemBytes);
         sendLine(lineBytes, () -> {
             writer.encode(line);
             if (checkLine("a subscription")) {
                 outbound.append(writer.array(), writer.length());
             }
             writer.shrink();
+            onAppended(window, itemBytes);
         });
     }
 
@@ -115,31 +165,49 @@ final class LinkOutput {
         if (link.isClosed()) {
             return;
         }
-        if (mayWriteNow()) {
+        if (outbound.mayAppend(budgetBytes)) {
             write.run();
         } else if (outbound.tryReserve(budgetBytes)) {
-            loopContext.enqueue(new QueuedLine(outbound, budgetBytes, write));
+            outbound.enqueue(new QueuedLine(budgetBytes, write));
         }
     }
 
-    void send(@Nullable Subject spokeCluster, @Nullable Subject account, Message message, List<Subject> queues) {
+    void send(
+            Window window,
+            @Nullable Subject spokeCluster,
+            @Nullable Subject account,
+            Message message,
+            List<Subject> queues) {
         if (link.isClosed() || !checkSize(message)) {
             return;
         }
-        if (mayWriteNow()) {
-            write(spokeCluster, account, message, queues);
+        if (account != null && !window.hasRoom()) {
+            skipped.write(
+                    "{} - dropped a message of account {}, whose share of max_pending is used up; the other server reads too slowly",
+                    link,
+                    account);
             return;
         }
-        int budgetBytes = QueuedDelivery.budgetBytes(message) + queues.size() * Long.BYTES;
-        if (outbound.tryReserve(budgetBytes)) {
+        int budgetBytes = QueuedDelivery.budgetBytes(message) + namesBytes(queues);
+        if (outbound.mayAppend(budgetBytes)) {
+            window.add(budgetBytes);
+            write(spokeCluster, account, message, queues);
+            onAppended(window, budgetBytes);
+        } else if (outbound.tryReserve(budgetBytes)) {
+            window.add(budgetBytes);
             message.content().retain();
-            loopContext.enqueue(
-                    new QueuedMessage(this, budgetBytes, spokeCluster, account, message, List.copyOf(queues)));
+            outbound.enqueue(
+                    new QueuedMessage(this, window, budgetBytes, spokeCluster, account, message, List.copyOf(queues)));
         }
     }
 
-    private boolean mayWriteNow() {
-        return loopContext.loop().inEventLoop() && !outbound.hasReserved();
+    /** A line above the limit is skipped, so the names never take more. */
+    private int namesBytes(List<Subject> queues) {
+        int sum = 0;
+        for (int i = 0; i < queues.size(); i++) {
+            sum += queues.get(i).length();
+        }
+        return Math.min(sum, lineMaxBytes) + queues.size() * Long.BYTES;
     }
 
     private void write(
@@ -172,7 +240,7 @@ final class LinkOutput {
     private boolean checkLine(String what) {
         boolean fits = writer.length() <= lineMaxBytes;
         if (!fits) {
-            longLines.write(
+            skipped.write(
                     "{} - skipped {} whose line has {} bytes; use shorter names, or raise max_control_line on both sides",
                     link,
                     what,
@@ -185,33 +253,29 @@ final class LinkOutput {
         return name == null ? 0 : name.length();
     }
 
-    private record QueuedLine(OutboundBuffer outbound, int budgetBytes, Runnable append) implements QueuedDelivery {
+    private record QueuedLine(int budgetBytes, Runnable append) implements QueuedDelivery {
         @Override
-        public int write() {
+        public void write() {
             append.run();
-            return 1;
         }
     }
 
     /** Retains the content. */
     private record QueuedMessage(
             LinkOutput output,
+            Window window,
             int budgetBytes,
             @Nullable Subject spokeCluster,
             @Nullable Subject account,
             Message message,
             List<Subject> queues)
             implements QueuedDelivery {
-        @Override
-        public OutboundBuffer outbound() {
-            return output.outbound;
-        }
 
         @Override
-        public int write() {
+        public void write() {
             output.write(spokeCluster, account, message, queues);
+            output.onAppended(window, budgetBytes);
             message.content().release();
-            return 1;
         }
     }
 }

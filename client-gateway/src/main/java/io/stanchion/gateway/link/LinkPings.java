@@ -75,7 +75,7 @@ final class LinkPings implements PingTimer.Target {
 
     @Override
     public boolean isReadingPaused() {
-        return link.input().isPaused();
+        return link.input().isHeld();
     }
 
     @Override

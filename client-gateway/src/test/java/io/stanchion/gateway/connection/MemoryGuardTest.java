@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 class MemoryGuardTest {
     private static final int MEGABYTE = 1 << 20;
 
-    private final GatewayState gateway = new GatewayState(
-            new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, System::nanoTime);
+    private final GatewayState gateway =
+            new GatewayState(new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, () -> 0);
     private final ClientPort port = gateway.newPort(
             ConnectionType.STANDARD,
             new ServerInfo("N", "n", "2", "", 1, MEGABYTE, "", List.of(), false, ServerInfo.Requirements.NONE, null));

@@ -37,8 +37,8 @@ class ReadThrottleTest {
     private final List<EmbeddedChannel> sockets = new ArrayList<>();
     private final List<String> served = new ArrayList<>();
     private boolean isSaturated = true;
-    private final GatewayState gateway = new GatewayState(
-            accounts, ConnectionLimits.defaults(), 10_000, 0, () -> isSaturated, () -> true, System::nanoTime);
+    private final GatewayState gateway =
+            new GatewayState(accounts, ConnectionLimits.defaults(), 10_000, 0, () -> isSaturated, () -> true, () -> 0);
     private final ClientPort port = gateway.newPort(
             ConnectionType.STANDARD,
             new ServerInfo("N", "n", "2", "", 1, MEGABYTE, "", List.of(), false, ServerInfo.Requirements.NONE, null));

@@ -176,8 +176,8 @@ class SubscriptionMemoryTest {
     /** The router has a subscription in the other account as well. */
     @Test
     void shouldCountSubscriptionsToImportedMessagesTwice() {
-        GatewayState gateway = new GatewayState(
-                new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, System::nanoTime);
+        GatewayState gateway =
+                new GatewayState(new Accounts(), ConnectionLimits.defaults(), 10, 0, () -> false, () -> true, () -> 0);
         ClientPort port = gateway.newPort(
                 ConnectionType.STANDARD,
                 new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE, null));

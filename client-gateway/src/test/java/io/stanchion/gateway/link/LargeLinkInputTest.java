@@ -114,7 +114,7 @@ class LargeLinkInputTest {
         ByteBuf large = held.poll(TIMEOUT_MILLIS, MILLISECONDS);
 
         CompletableFuture<Boolean> isPaused = new CompletableFuture<>();
-        link.execute(() -> isPaused.complete(link.input().isPaused()));
+        link.execute(() -> isPaused.complete(link.input().isHeld()));
         assertThat(result(isPaused)).isTrue();
         assertThat(held).isEmpty();
 

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,30 @@ class LinkTest {
     void shouldEndALinkThatDoesNotLogIn() throws Exception {
         start(LIMITS, new LinkTimeouts(50, 0, 0, 0));
         assertThat(node.connect(listener).readToEnd()).containsExactly("-ERR 'Authentication Timeout'");
+    }
+
+    @Test
+    void shouldPauseAFloodInsteadOfEndingTheLink() throws Exception {
+        start(LIMITS.withPendingMaxBytes(4 << 20), NO_TIMEOUTS);
+        RawPeer slow = subscriber("{}", "a");
+        Link link = node.nextAccepted().link;
+        String payload = "x".repeat(100_000);
+        int messages = 200;
+        try (RawPeer client = RawPeer.connect(node.server.port())) {
+            FutureTask<List<String>> flood = new FutureTask<>(() -> {
+                client.write(("PUB a 100000\r\n" + payload + "\r\n").repeat(messages));
+                return client.roundTrip();
+            });
+            new Thread(flood, "flood").start();
+            await().until(() -> link.output().buffer().pendingBytes() > payload.length());
+
+            for (int i = 0; i < messages; i++) {
+                assertThat(link.output().buffer().pendingBytes()).isLessThan(1 << 20);
+                assertThat(slow.readLine()).isEqualTo("LMSG a 100000");
+                assertThat(slow.readLine()).isEqualTo(payload);
+            }
+            result(flood);
+        }
     }
 
     @Test

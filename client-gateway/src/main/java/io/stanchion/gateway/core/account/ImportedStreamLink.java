@@ -2,6 +2,7 @@ package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.core.forwarding.LinkPeer;
 import io.stanchion.gateway.core.forwarding.LoopMarker;
@@ -62,7 +63,7 @@ final class ImportedStreamLink implements LinkPeer {
 
     @Override
     public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
-        peer.send(stream.imported(message), queueGroups, "");
+        Backpressure.export(() -> peer.send(stream.imported(message), queueGroups, ""));
     }
 
     @Override

@@ -68,6 +68,16 @@ final class GroupTree {
         return new GroupTree(name, members, otherLeft, otherRight);
     }
 
+    /** The count may stop above the limit. */
+    static int countMembers(@Nullable GroupTree tree, int limit) {
+        if (tree == null || limit < 0) {
+            return 0;
+        }
+        int count = tree.members.size();
+        count += countMembers(tree.left, limit - count);
+        return count + countMembers(tree.right, limit - count);
+    }
+
     static void forEach(@Nullable GroupTree tree, BiConsumer<Subject, List<LinkInterest>> visitor) {
         if (tree != null) {
             visitor.accept(tree.name, tree.members);

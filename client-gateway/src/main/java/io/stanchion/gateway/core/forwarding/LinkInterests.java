@@ -40,6 +40,11 @@ public final class LinkInterests {
         return groups != null;
     }
 
+    /** The number of entries. The count may stop above the limit. */
+    public int count(int limit) {
+        return plain.size() + GroupTree.countMembers(groups, limit);
+    }
+
     /** @param queueGroup null for the plain interest */
     public List<LinkInterest> members(@Nullable Subject queueGroup) {
         return queueGroup == null ? plain : GroupTree.get(groups, queueGroup);

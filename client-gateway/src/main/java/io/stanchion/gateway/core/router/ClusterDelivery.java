@@ -44,11 +44,6 @@ final class ClusterDelivery {
 
     /** Tries members until one accepts. */
     private static boolean offer(Message message, LocalInterestList members, int from, int to) {
-        for (int i = from; i < to; i++) {
-            if (members.get(i).deliver(message)) {
-                return true;
-            }
-        }
-        return false;
+        return members.anyMatch(from, to, message, LocalInterest::deliver);
     }
 }

@@ -15,20 +15,19 @@ final class CopyOnWriteArrays {
     /** Without the first element that equals {@code removed}; the array itself if there is none. */
     static <T> T[] without(T[] array, T removed) {
         int index = Arrays.asList(array).indexOf(removed);
-        if (index < 0) {
-            return array;
-        }
+        return index < 0 ? array : withoutAt(array, index);
+    }
+
+    static <T> T[] withoutAt(T[] array, int index) {
         T[] copy = Arrays.copyOf(array, array.length - 1);
         System.arraycopy(array, index + 1, copy, index, copy.length - index);
         return copy;
     }
 
-    static <T> T[] joined(T[] first, T[] second) {
-        if (first.length == 0) {
-            return second;
-        }
-        T[] copy = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, copy, first.length, second.length);
+    static <T> T[] withAt(T[] array, int index, T added) {
+        T[] copy = Arrays.copyOf(array, array.length + 1);
+        System.arraycopy(array, index, copy, index + 1, array.length - index);
+        copy[index] = added;
         return copy;
     }
 }

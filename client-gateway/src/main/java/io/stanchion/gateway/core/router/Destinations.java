@@ -11,12 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the subscriber of an inbox, for {@link Router#destination}. Clients of this cluster come before subscribers behind links. */
 final class Destinations {
+    /** Stands for any subscriber if thousands of wildcard patterns would have to be searched. */
+    private static final Object ASSUMED = new Object();
+
     private Destinations() {}
 
     static @Nullable Object find(InterestTrie trie, Subject subject, @Nullable Recipient recipient) {
         Object found = firstPlain(List.of(trie.exactly(subject)), recipient);
         if (found == null) {
-            List<Interests> matching = trie.matchByPattern(subject);
+            List<Interests> matching = trie.tryMatchByPattern(subject);
+            if (matching == null) {
+                return ASSUMED;
+            }
             found = firstPlain(matching, recipient);
             if (found == null) {
                 found = firstGroup(matching, recipient);

@@ -3,7 +3,7 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.NextHop;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * The members of one queue group: this node's own, and how many each peer has. Immutable.
@@ -104,17 +104,20 @@ final class GroupInterest {
         return count == 0 ? others : others.withAddedPeer(peer, count);
     }
 
-    /** Merges with the same group under another pattern: a subject that matches both patterns has the members of both. */
-    GroupInterest merged(@Nullable GroupInterest other) {
-        if (other == null) {
-            return this;
+    /** Merges one group under several patterns: a subject that matches them has the members of all. */
+    static GroupInterest merge(List<GroupInterest> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
         }
-        GroupInterest result = new GroupInterest(name, members.and(other.members), peers, weights);
-        for (int i = 0; i < other.peers.length; i++) {
-            Peer peer = other.peers[i];
-            int index = Arrays.asList(result.peers).indexOf(peer);
-            int before = index < 0 ? 0 : result.weights[index];
-            result = result.withPeer(peer, before + other.weights[i]);
+        LocalInterestList members = LocalInterestList.concat(
+                parts.stream().map(GroupInterest::members).toList());
+        GroupInterest result = new GroupInterest(parts.get(0).name, members, Interests.NO_PEERS, NO_WEIGHTS);
+        for (GroupInterest part : parts) {
+            for (int i = 0; i < part.peers.length; i++) {
+                int index = Arrays.asList(result.peers).indexOf(part.peers[i]);
+                int before = index < 0 ? 0 : result.weights[index];
+                result = result.withPeer(part.peers[i], before + part.weights[i]);
+            }
         }
         return result;
     }
@@ -133,9 +136,11 @@ final class GroupInterest {
 
     /** Whether all members on this node, and the paths to all nodes with members, can take more messages. */
     boolean isWritable() {
-        for (int i = 0; i < members.size(); i++) {
-            if (!members.get(i).subscriber().isWritable()) {
-                return false;
+        for (LocalInterest[] chunk : members.chunks()) {
+            for (LocalInterest member : chunk) {
+                if (!member.subscriber().isWritable()) {
+                    return false;
+                }
             }
         }
         for (Peer peer : peers) {

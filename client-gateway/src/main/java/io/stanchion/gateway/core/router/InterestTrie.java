@@ -18,6 +18,12 @@ final class InterestTrie {
     private static final byte[] STAR = {'*'};
     private static final byte[] FULL_WILDCARD = {'>'};
 
+    /** The limits of a cheap match, which takes about 0.1 ms with its deliveries. A step visits a node, or hashes {@link #STEP_BYTES} of a token. */
+    static final int CHEAP_RECEIVERS_MAX = 512;
+
+    private static final int CHEAP_STEPS_MAX = 2048;
+    private static final int STEP_BYTES = 16;
+
     private final TrieNode root;
     /** Different for each state of a router. A match that was found under another generation is stale. */
     private final long generation;
@@ -46,12 +52,21 @@ final class InterestTrie {
 
     /** The subscriptions that match this subject. Wildcards in the subject are literals; an empty token matches nothing. */
     Interests match(Subject subject) {
-        return collect(subject).build();
+        return collect(subject, Integer.MAX_VALUE).build();
     }
 
-    /** Like {@link #match}, but with one element for each pattern. */
-    List<Interests> matchByPattern(Subject subject) {
-        return collect(subject).parts();
+    /** Like {@link #match}, but null if the search or the delivery is not cheap. */
+    @Nullable
+    Interests tryMatch(Subject subject) {
+        InterestsBuilder found = collect(subject, CHEAP_STEPS_MAX);
+        return found.isComplete() && !found.hasMoreReceiversThan(CHEAP_RECEIVERS_MAX) ? found.build() : null;
+    }
+
+    /** Like {@link #match}, but with one element for each pattern; null if the search is not cheap. */
+    @Nullable
+    List<Interests> tryMatchByPattern(Subject subject) {
+        InterestsBuilder found = collect(subject, CHEAP_STEPS_MAX);
+        return found.isComplete() ? found.parts() : null;
     }
 
     /** Subscriptions to exactly this subject; subscriptions with wildcards are left out. */
@@ -116,8 +131,8 @@ final class InterestTrie {
         return changed == root ? this : new InterestTrie(changed, generation + 1);
     }
 
-    private InterestsBuilder collect(Subject subject) {
-        InterestsBuilder found = new InterestsBuilder();
+    private InterestsBuilder collect(Subject subject, int stepsMax) {
+        InterestsBuilder found = new InterestsBuilder(stepsMax);
         if (!subject.hasEmptyToken()) {
             collect(root, subject, 0, found);
         }
@@ -131,6 +146,9 @@ final class InterestTrie {
         }
         found.add(node.fullWildcard());
         int to = subject.tokenEnd(from);
+        if (!found.tryStep(1 + (to - from) / STEP_BYTES)) {
+            return;
+        }
         TrieNode star = node.star();
         if (star != null) {
             collect(star, subject, to + 1, found);

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.forwarding.LinkInterests;
 import io.stanchion.gateway.core.forwarding.LinkWeights;
 import io.stanchion.gateway.core.forwarding.NextHop;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The subscribers of one pattern, or of all patterns that match one subject. Immutable; the arrays are never written to. */
 final class Interests {
+    /** The groups are sorted, because a pattern may have tens of thousands. */
+    static final Comparator<Subject> GROUP_ORDER = (a, b) -> Arrays.compare(a.array(), b.array());
+
     static final Peer[] NO_PEERS = {};
     static final GroupInterest[] NO_GROUPS = {};
     private static final RemoteInterest[] NO_REMOTE = {};
@@ -23,17 +27,28 @@ final class Interests {
     private final GroupInterest[] groups;
     private final RemoteInterest[] remote;
     private final LinkInterests links;
-    private final boolean service;
+
+    /** The number of groups that have a service among their members. */
+    private final int serviceGroups;
 
     /** The merged subscribers of several patterns. Routing does not need the users of other nodes. */
     Interests(LocalInterestList plain, Peer[] peers, GroupInterest[] groups, LinkInterests links) {
-        this(plain, peers, groups, NO_REMOTE, links);
+        this(plain, peers, groups, countServices(groups), NO_REMOTE, links);
+    }
+
+    private static int countServices(GroupInterest... groups) {
+        int count = 0;
+        for (GroupInterest group : groups) {
+            count += group.members().hasService() ? 1 : 0;
+        }
+        return count;
     }
 
     private Interests(
             LocalInterestList plain,
             Peer[] peers,
             GroupInterest[] groups,
+            int serviceGroups,
             RemoteInterest[] remote,
             LinkInterests links) {
         this.links = links;
@@ -41,8 +56,7 @@ final class Interests {
         this.plain = plain;
         this.peers = peers;
         this.groups = groups;
-        this.service = plain.hasService()
-                || Arrays.stream(groups).anyMatch(group -> group.members().hasService());
+        this.serviceGroups = serviceGroups;
     }
 
     /** Plain subscribers of this node. */
@@ -55,7 +69,7 @@ final class Interests {
         return peers;
     }
 
-    /** Queue groups, each name once. */
+    /** Queue groups in {@link #GROUP_ORDER}, each name once. */
     GroupInterest[] groups() {
         return groups;
     }
@@ -72,7 +86,7 @@ final class Interests {
 
     /** Whether a service of this node is among the subscribers. */
     boolean hasService() {
-        return service;
+        return plain.hasService() || serviceGroups > 0;
     }
 
     boolean isEmpty() {
@@ -136,12 +150,35 @@ final class Interests {
 
     @Nullable
     GroupInterest group(Subject name) {
-        for (GroupInterest group : groups) {
-            if (group.name().equals(name)) {
-                return group;
+        int index = indexOfGroup(name);
+        return index < 0 ? null : groups[index];
+    }
+
+    /** The result is that of {@link Arrays#binarySearch}. */
+    private int indexOfGroup(Subject name) {
+        int low = 0;
+        int high = groups.length - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = GROUP_ORDER.compare(groups[middle].name(), name);
+            if (order == 0) {
+                return middle;
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
             }
         }
-        return null;
+        return -low - 1;
+    }
+
+    /** How many receivers a message may be offered to. The count may stop above the limit. */
+    int countReceivers(int limit) {
+        int count = plain.size() + peers.length + links.count(limit);
+        for (int i = 0; i < groups.length && count <= limit; i++) {
+            count += 1 + groups[i].members().size();
+        }
+        return count;
     }
 
     /** The entry that {@link #withRemote} would replace; null if there is none. */
@@ -158,7 +195,7 @@ final class Interests {
     Interests withLocal(LocalInterest local) {
         Subject name = local.queueGroup();
         if (name == null) {
-            return new Interests(plain.with(local), peers, groups, remote, links);
+            return new Interests(plain.with(local), peers, groups, serviceGroups, remote, links);
         }
         GroupInterest group = group(name);
         return withGroup(group == null ? GroupInterest.of(name, local) : group.withMember(local));
@@ -167,7 +204,7 @@ final class Interests {
     Interests withoutLocal(LocalInterest local) {
         Subject name = local.queueGroup();
         if (name == null) {
-            return orNone(new Interests(plain.without(local), peers, groups, remote, links));
+            return orNone(new Interests(plain.without(local), peers, groups, serviceGroups, remote, links));
         }
         GroupInterest group = group(name);
         return group == null ? this : withGroup(group.withoutMember(local));
@@ -184,12 +221,13 @@ final class Interests {
         for (RemoteInterest interest : all) {
             count += interest.isAt(changed.peer(), changed.queueGroup()) ? interest.count() : 0;
         }
-        return new Interests(plain, peers, groups, all, links).withPeer(changed.peer(), changed.queueGroup(), count);
+        return new Interests(plain, peers, groups, serviceGroups, all, links)
+                .withPeer(changed.peer(), changed.queueGroup(), count);
     }
 
     Interests withLink(LinkInterest changed) {
         LinkInterests all = links.with(changed);
-        return all.equals(links) ? this : orNone(new Interests(plain, peers, groups, remote, all));
+        return all.equals(links) ? this : orNone(new Interests(plain, peers, groups, serviceGroups, remote, all));
     }
 
     private Interests withPeer(Peer peer, @Nullable Subject name, int count) {
@@ -202,7 +240,7 @@ final class Interests {
             return this;
         }
         Peer[] changed = known ? CopyOnWriteArrays.without(peers, peer) : CopyOnWriteArrays.with(peers, peer);
-        return orNone(new Interests(plain, changed, groups, remote, links));
+        return orNone(new Interests(plain, changed, groups, serviceGroups, remote, links));
     }
 
     Interests withoutPeer(Peer peer) {
@@ -213,22 +251,25 @@ final class Interests {
         if (others.length == remote.length && otherLinks.equals(links)) {
             return this;
         }
-        Interests result = new Interests(plain, peers, groups, others, otherLinks).withPeer(peer, null, 0);
-        for (GroupInterest group : groups) {
-            result = result.withGroup(group.withPeer(peer, 0));
-        }
-        return orNone(result);
+        GroupInterest[] otherGroups = Arrays.stream(groups)
+                .map(group -> group.withPeer(peer, 0))
+                .filter(group -> !group.isEmpty())
+                .toArray(GroupInterest[]::new);
+        return orNone(new Interests(
+                plain, CopyOnWriteArrays.without(peers, peer), otherGroups, serviceGroups, others, otherLinks));
     }
 
     /** Replaces the group with that name; an empty group is removed. */
     private Interests withGroup(GroupInterest changed) {
-        GroupInterest present = group(changed.name());
-        if (present == changed) {
+        int index = indexOfGroup(changed.name());
+        if (index < 0 ? changed.isEmpty() : groups[index] == changed) {
             return this;
         }
-        GroupInterest[] others = present == null ? groups : CopyOnWriteArrays.without(groups, present);
-        return orNone(new Interests(
-                plain, peers, changed.isEmpty() ? others : CopyOnWriteArrays.with(others, changed), remote, links));
+        GroupInterest[] others = index < 0 ? groups : CopyOnWriteArrays.withoutAt(groups, index);
+        GroupInterest[] all =
+                changed.isEmpty() ? others : CopyOnWriteArrays.withAt(others, index < 0 ? -index - 1 : index, changed);
+        int services = serviceGroups + countServices(changed) - (index < 0 ? 0 : countServices(groups[index]));
+        return orNone(new Interests(plain, peers, all, services, remote, links));
     }
 
     private static Interests orNone(Interests interests) {

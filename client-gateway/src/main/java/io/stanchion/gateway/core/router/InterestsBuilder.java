@@ -3,14 +3,39 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.LinkInterests;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Merges the interests of all patterns that match one subject. */
 final class InterestsBuilder {
     private Interests only = Interests.NONE;
     private List<Interests> all = List.of();
+
+    private int stepsLeft;
+
+    /** @param stepsMax limits the search for the patterns */
+    InterestsBuilder(int stepsMax) {
+        this.stepsLeft = stepsMax;
+    }
+
+    /** Returns false if the search must stop. */
+    boolean tryStep(int steps) {
+        stepsLeft -= steps;
+        return isComplete();
+    }
+
+    boolean isComplete() {
+        return stepsLeft >= 0;
+    }
+
+    boolean hasMoreReceiversThan(int limit) {
+        int count = only.countReceivers(limit);
+        for (int i = 1; i < all.size() && count <= limit; i++) {
+            count += all.get(i).countReceivers(limit);
+        }
+        return count > limit;
+    }
 
     void add(Interests interests) {
         if (interests.isEmpty()) {
@@ -37,12 +62,12 @@ final class InterestsBuilder {
     }
 
     private Interests merge() {
-        LocalInterestList plain = LocalInterestList.EMPTY;
+        List<LocalInterestList> plain = new ArrayList<>(all.size());
         List<LinkInterests> links = new ArrayList<>();
         List<Peer> peers = new ArrayList<>();
-        Map<Subject, GroupInterest> groups = new LinkedHashMap<>(); // a client may be in thousands
+        Map<Subject, List<GroupInterest>> groups = new TreeMap<>(Interests.GROUP_ORDER);
         for (Interests interests : all) {
-            plain = plain.and(interests.plain());
+            plain.add(interests.plain());
             if (!interests.links().isEmpty()) {
                 links.add(interests.links());
             }
@@ -52,13 +77,15 @@ final class InterestsBuilder {
                 }
             }
             for (GroupInterest group : interests.groups()) {
-                groups.merge(group.name(), group, GroupInterest::merged);
+                groups.computeIfAbsent(group.name(), name -> new ArrayList<>(1)).add(group);
             }
         }
+        List<GroupInterest> merged = new ArrayList<>(groups.size());
+        groups.forEach((name, parts) -> merged.add(GroupInterest.merge(parts)));
         return new Interests(
-                plain,
+                LocalInterestList.concat(plain),
                 peers.toArray(Interests.NO_PEERS),
-                groups.values().toArray(Interests.NO_GROUPS),
+                merged.toArray(Interests.NO_GROUPS),
                 LinkInterests.merge(links));
     }
 }

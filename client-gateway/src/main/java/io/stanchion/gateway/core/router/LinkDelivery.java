@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * gets one copy, with the names of the queue groups that it must serve. Owned by the publishing thread.
  */
 final class LinkDelivery {
-    /** Most messages have few queue groups, and a search costs less than a map. With more, the searches would take quadratic time. */
+    /** Most messages have few next hops, and a search costs less than a map. With more, the searches would take quadratic time. */
     private static final int SEARCHES_MAX = 8;
 
     private final Message message;
@@ -39,11 +39,9 @@ final class LinkDelivery {
     private @Nullable Assignment assigned;
 
     private int assignments;
-    private int groupSearches;
 
     // Null up to SEARCHES_MAX.
     private @Nullable Map<NextHop, Assignment> assignmentsByHop;
-    private @Nullable Map<Subject, GroupInterest> groupsByName;
 
     /** The result of the latest {@link #draw}. */
     private @Nullable NextHop drawn;
@@ -130,31 +128,17 @@ final class LinkDelivery {
         }
         if (interests.links().hasGroups()) {
             interests.links().forEachGroup((name, members) -> {
-                if (findGroup(name) == null) {
+                if (interests.group(name) == null) {
                     serve(GroupInterest.empty(name));
                 }
             });
         }
     }
 
-    /** The members of a group in this cluster; null if there are none. */
-    private @Nullable GroupInterest findGroup(Subject name) {
-        if (++groupSearches <= SEARCHES_MAX) {
-            return interests.group(name);
-        }
-        if (groupsByName == null) {
-            groupsByName = new HashMap<>();
-            for (GroupInterest group : interests.groups()) {
-                groupsByName.put(group.name(), group);
-            }
-        }
-        return groupsByName.get(name);
-    }
-
     /** A name that a link repeats counts once. */
     private void serveGroups(List<Subject> names) {
         for (Subject name : names.size() == 1 ? names : new LinkedHashSet<>(names)) {
-            GroupInterest group = findGroup(name);
+            GroupInterest group = interests.group(name);
             serve(group == null ? GroupInterest.empty(name) : group);
         }
     }
@@ -226,12 +210,7 @@ final class LinkDelivery {
     }
 
     private boolean offer(LocalInterestList members, int from, int to) {
-        for (int i = from; i < to; i++) {
-            if (offer(members.get(i))) {
-                return true;
-            }
-        }
-        return false;
+        return members.anyMatch(from, to, this, (local, delivery) -> delivery.offer(local));
     }
 
     private boolean offer(LocalInterest local) {

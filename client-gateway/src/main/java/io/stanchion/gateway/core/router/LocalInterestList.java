@@ -2,6 +2,10 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.proto.Recipient;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,13 +72,19 @@ final class LocalInterestList {
         return count;
     }
 
-    LocalInterest get(int index) {
-        int left = index;
-        int chunk = 0;
-        while (left >= chunks[chunk].length) {
-            left -= chunks[chunk++].length;
+    /** Tests the subscriptions with these indices in order, until one passes. The argument saves the caller a capturing lambda for each message. */
+    <A> boolean anyMatch(int from, int to, A argument, BiPredicate<LocalInterest, A> test) {
+        int start = 0;
+        for (int i = 0; i < chunks.length && start < to; i++) {
+            LocalInterest[] chunk = chunks[i];
+            for (int j = Math.max(0, from - start); j < Math.min(chunk.length, to - start); j++) {
+                if (test.test(chunk[j], argument)) {
+                    return true;
+                }
+            }
+            start += chunk.length;
         }
-        return chunks[chunk][left];
+        return false;
     }
 
     LocalInterestList with(LocalInterest added) {
@@ -113,16 +123,21 @@ final class LocalInterestList {
                 streams + (scope == Scope.STREAM ? by : 0));
     }
 
-    LocalInterestList and(LocalInterestList others) {
-        if (size == 0 || others.size == 0) {
-            return size == 0 ? others : this;
+    /** Takes linear time: a subject with 15 tokens can match 32 768 patterns. */
+    static LocalInterestList concat(List<LocalInterestList> lists) {
+        List<LocalInterest[]> chunks = new ArrayList<>();
+        int size = 0;
+        int services = 0;
+        int nodeOnly = 0;
+        int streams = 0;
+        for (LocalInterestList list : lists) {
+            Collections.addAll(chunks, list.chunks);
+            size += list.size;
+            services += list.services;
+            nodeOnly += list.nodeOnly;
+            streams += list.streams;
         }
-        return new LocalInterestList(
-                CopyOnWriteArrays.joined(chunks, others.chunks),
-                size + others.size,
-                services + others.services,
-                nodeOnly + others.nodeOnly,
-                streams + others.streams);
+        return new LocalInterestList(chunks.toArray(LocalInterest[][]::new), size, services, nodeOnly, streams);
     }
 
     /** The first subscriber that gets messages for this recipient, or the first of all without one; null if there is none. */

@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.flow.FanOutQueue;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
 import io.stanchion.gateway.core.forwarding.NextHop;
 import io.stanchion.gateway.core.forwarding.Origin;
@@ -20,6 +21,7 @@ import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -27,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +48,7 @@ public final class Router implements MessageBus {
 
     private final InterestTable table;
     private final RoutedReplies replies;
+    private final FanOutQueue fanOut = new FanOutQueue(this::publishNow);
     private final LongSupplier nanoTime;
     private final Consumer<LocalInterest> onClosed;
 
@@ -78,7 +82,9 @@ public final class Router implements MessageBus {
         this.onClosed = table::remove;
     }
 
-    private record Match(Subject subject, long generation, Interests found) {}
+    /** @param found null if the match is not cheap */
+    private record Match(
+            Subject subject, long generation, @Nullable Interests found) {}
 
     /** {@inheritDoc} The next publish on any thread sees it. */
     @Override
@@ -93,17 +99,34 @@ public final class Router implements MessageBus {
 
     /**
      * Delivers to every matching plain subscriber, and to one member of every matching queue group, in the whole cluster and behind its links.
+     * An expensive message of the cluster itself goes through the {@link FanOutQueue}.
      *
      * @return false if there is no subscriber on any node or behind any link
      */
     @Override
     public boolean publish(Message message) {
+        if (message.sender() == null && isForFanOut(message.subject())) {
+            fanOut.add(message);
+            return true;
+        }
+        return publishNow(message);
+    }
+
+    private boolean isForFanOut(Subject subject) {
+        return tryMatch(subject) == null || fanOut.contains(subject);
+    }
+
+    private boolean publishNow(Message message) {
         return isInTime(message.term()) && publish(message, match(message.subject()));
     }
 
     @Override
     public void publish(MessagePage page) {
         if (!isInTime(page.term())) {
+            return;
+        }
+        if (isForFanOut(page.subject())) {
+            page.forEach(fanOut::add);
             return;
         }
         Interests found = match(page.subject());
@@ -122,10 +145,15 @@ public final class Router implements MessageBus {
     }
 
     private Interests match(Subject subject) {
+        Interests cheap = tryMatch(subject);
+        return cheap == null ? trie().match(subject) : cheap;
+    }
+
+    private @Nullable Interests tryMatch(Subject subject) {
         InterestTrie present = trie();
         Match last = lastMatch;
         if (last == null || last.generation != present.generation() || !last.subject.equals(subject)) {
-            last = new Match(subject, present.generation(), present.match(subject));
+            last = new Match(subject, present.generation(), present.tryMatch(subject));
             lastMatch = last;
         }
         return last.found;
@@ -237,14 +265,21 @@ public final class Router implements MessageBus {
 
     /** Whether this literal subject has a subscriber on any known node or behind any link. */
     public boolean hasInterest(Subject subject) {
-        return !trie().match(subject).isEmpty();
+        return mayMatch(subject, found -> !found.isEmpty());
+    }
+
+    /** Tests the subscribers of each matching pattern. Assumes true if thousands of wildcard patterns would have to be searched. */
+    private boolean mayMatch(Subject subject, Predicate<Interests> test) {
+        List<Interests> patterns = trie().tryMatchByPattern(subject);
+        return patterns == null || patterns.stream().anyMatch(test);
     }
 
     /** Whether a queue group has a member for this literal subject, on any known node or behind any link. */
     public boolean hasGroupMember(Subject subject, Subject queueGroup) {
-        Interests found = trie().match(subject);
-        return found.group(queueGroup) != null
-                || !found.links().members(queueGroup).isEmpty();
+        return mayMatch(
+                subject,
+                found -> found.group(queueGroup) != null
+                        || !found.links().members(queueGroup).isEmpty());
     }
 
     /** Whether a link of this node or of another node has announced exactly this pattern. */
@@ -304,6 +339,9 @@ public final class Router implements MessageBus {
      */
     @Override
     public boolean isWritable(Object destination) {
+        if (!fanOut.isWritable()) {
+            return false;
+        }
         if (destination instanceof LocalInterest local) {
             return local.subscriber().isWritable();
         }
@@ -312,9 +350,16 @@ public final class Router implements MessageBus {
 
     /** Like {@link #isWritable(Object)}. If the destination is a queue group, which may choose any member, all of them must be writable. */
     public boolean isWritable(Subject subject, Object destination) {
-        GroupInterest group =
-                destination instanceof Subject name ? trie().match(subject).group(name) : null;
-        return group == null ? isWritable(destination) : group.isWritable();
+        if (destination instanceof Subject name) {
+            for (Interests found :
+                    Objects.requireNonNullElse(trie().tryMatchByPattern(subject), List.<Interests>of())) {
+                GroupInterest group = found.group(name);
+                if (group != null && !group.isWritable()) {
+                    return false;
+                }
+            }
+        }
+        return isWritable(destination);
     }
 
     @Override

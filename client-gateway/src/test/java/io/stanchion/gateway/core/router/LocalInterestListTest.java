@@ -43,9 +43,12 @@ class LocalInterestListTest {
         }
         assertThat(content(list)).isEqualTo(expected);
         for (int i = 0; i < expected.size(); i++) {
-            assertThat(list.get(i)).isSameAs(expected.get(i));
+            assertThat(list.anyMatch(i, i + 1, expected.get(i), Object::equals)).isTrue();
+            assertThat(list.anyMatch(0, i, expected.get(i), Object::equals)).isFalse();
+            assertThat(list.anyMatch(i + 1, list.size(), expected.get(i), Object::equals))
+                    .isFalse();
         }
         assertThat(list.without(interest(Scope.CLUSTER))).isSameAs(list);
-        assertThat(content(list.and(list))).hasSize(2 * expected.size());
+        assertThat(content(LocalInterestList.concat(List.of(list, list)))).hasSize(2 * expected.size());
     }
 }

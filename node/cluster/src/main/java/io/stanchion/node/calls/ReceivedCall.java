@@ -23,9 +23,12 @@ record ReceivedCall(String gateway, long number, LeaderRequest request, long sin
     record Replies(BiConsumer<LeaderRequest, NumberedReply> path, Predicate<String> hasRoom) {}
 
     void reply(LeaderReply reply) {
-        replies.path.accept(
-                request,
-                NumberedReply.newBuilder().setNumber(number).setReply(reply).build());
+        NumberedReply.Builder numbered =
+                NumberedReply.newBuilder().setNumber(number).setReply(reply);
+        if (request.getConsumer().hasPull()) {
+            numbered.setPullAccount(request.getAccount());
+        }
+        replies.path.accept(request, numbered.build());
     }
 
     void reply(QueryReply reply) {

@@ -22,6 +22,7 @@ import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.node.peer.mesh.MeshConnection;
 import io.stanchion.node.peer.mesh.MeshFrames;
+import io.stanchion.node.peer.mesh.MeshSettings;
 import io.stanchion.node.peer.mesh.PeerMesh;
 import io.stanchion.node.peer.server.PeerServer;
 import io.stanchion.node.peer.server.PeerService;
@@ -58,7 +59,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterLinks
         implements Membership.Peers, QuorumMonitor.Contacts, MeshFrames, CallMesh, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterLinks.class);
-    private static final long QUEUED_BYTES_MAX = 64L << 20;
+
     private static final String LOOPBACK = "127.0.0.1";
 
     private final NodeConfig config;
@@ -94,7 +95,12 @@ public final class ClusterLinks
         this.calls = new PeerCalls(self, channels);
         // A standalone node announces no interest, so its mesh does not track subscriptions.
         Accounts announcing = cluster.isStandalone() ? new Accounts() : accounts;
-        this.mesh = new PeerMesh(self, channels, announcing, new Listeners(), QUEUED_BYTES_MAX);
+        this.mesh = new PeerMesh(
+                self,
+                channels,
+                announcing,
+                new Listeners(),
+                MeshSettings.defaults(config.accounts().streaming()));
     }
 
     private static List<PeerAddress> addresses(Collection<GroupMember> peers) {

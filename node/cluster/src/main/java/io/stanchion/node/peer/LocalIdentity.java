@@ -18,6 +18,7 @@ public record LocalIdentity(String clusterId, String nodeId, long process, Clien
     public Hello hello() {
         PeerVersion program = PeerVersion.own();
         return Hello.newBuilder()
+                .setUsesReceipts(true)
                 .setVersion(program.version())
                 .setFeatureLevel(program.featureLevel())
                 .setHeapBytes(program.heapBytes())

@@ -2,6 +2,8 @@ package io.stanchion.node.peer;
 
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.node.peer.mesh.MeshSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +14,6 @@ import java.util.concurrent.Callable;
 /** Three nodes in one JVM. */
 public final class MeshCluster implements AutoCloseable {
 
-    private static final long QUEUED_BYTES_MAX = 64L << 20;
     private final List<PeerAddress> addresses =
             List.of(MeshNode.newAddress("a"), MeshNode.newAddress("b"), MeshNode.newAddress("c"));
     private final Map<String, MeshNode> running = new TreeMap<>();
@@ -25,7 +26,7 @@ public final class MeshCluster implements AutoCloseable {
                 .filter(address -> address.nodeId().equals(nodeId))
                 .findFirst()
                 .orElseThrow();
-        MeshNode node = new MeshNode(self, addresses, ++processes, QUEUED_BYTES_MAX);
+        MeshNode node = new MeshNode(self, addresses, ++processes, MeshSettings.defaults(Account.GLOBAL));
         running.put(nodeId, node);
         barriers.put(nodeId, node.subscribe("barrier." + nodeId));
         return node;

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.node.peer.mesh.MeshSettings;
 import io.stanchion.node.peer.mesh.PeerMesh;
 import io.stanchion.node.peer.server.PeerServer;
 import io.stanchion.proto.jetstream.LeaderFrame;
@@ -37,13 +38,13 @@ public final class MeshNode implements AutoCloseable {
     private volatile ClientAddresses addressesOfOthers = ClientAddresses.NONE;
 
     /** @param process tells the starts of one node apart */
-    MeshNode(PeerAddress self, Collection<PeerAddress> all, long process, long queuedBytesMax) throws IOException {
+    MeshNode(PeerAddress self, Collection<PeerAddress> all, long process, MeshSettings settings) throws IOException {
         nodeId = self.nodeId();
         List<PeerAddress> others =
                 all.stream().filter(peer -> !peer.equals(self)).toList();
         LocalIdentity identity = new LocalIdentity(CLUSTER, nodeId, process, addresses(nodeId, process));
         channels = new PeerChannels(PeerTls.OFF, others);
-        mesh = new PeerMesh(identity, channels, accounts, new Heard(), queuedBytesMax);
+        mesh = new PeerMesh(identity, channels, accounts, new Heard(), settings);
         mesh.setPeers(others);
         server = PeerServer.start(CLUSTER, self.host(), self.port(), PeerTls.OFF, new ScriptedPeerService(), mesh);
     }

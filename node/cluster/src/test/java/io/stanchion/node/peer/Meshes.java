@@ -1,7 +1,9 @@
 package io.stanchion.node.peer;
 
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.node.peer.mesh.MeshSettings;
 import io.stanchion.node.peer.mesh.PeerMesh;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.MeshFrame;
@@ -15,7 +17,12 @@ public final class Meshes {
     /** Refuses everyone. */
     public static PeerMesh withoutPeers(String clusterId) {
         LocalIdentity self = new LocalIdentity(clusterId, "a", 1, ClientAddresses.NONE);
-        return new PeerMesh(self, new PeerChannels(PeerTls.OFF, List.of()), new Accounts(), hearing(urls -> {}), 1);
+        return new PeerMesh(
+                self,
+                new PeerChannels(PeerTls.OFF, List.of()),
+                new Accounts(),
+                hearing(urls -> {}),
+                MeshSettings.defaults(Account.GLOBAL));
     }
 
     public static PeerMesh.Events hearing(Consumer<ClientAddresses> onChange) {

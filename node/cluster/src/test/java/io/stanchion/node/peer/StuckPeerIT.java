@@ -8,19 +8,21 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.node.peer.mesh.MeshSettings;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.MeshReply;
 import io.stanchion.proto.peer.PeerGrpc;
+import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A peer that wants everything and takes nothing. */
@@ -38,14 +40,14 @@ class StuckPeerIT {
     private MeshNode a;
     private MeshNode b;
 
-    @BeforeEach
-    void start() throws IOException {
+    private void start(long stalledMillisMax) throws IOException {
+        MeshSettings settings = new MeshSettings(QUEUED_BYTES_MAX, stalledMillisMax, Account.GLOBAL);
         stuck = NettyServerBuilder.forAddress(new InetSocketAddress(addressOfStuck.host(), addressOfStuck.port()))
                 .addService(new TakesNothing())
                 .build()
                 .start();
-        a = new MeshNode(addressOfA, all, 1, QUEUED_BYTES_MAX);
-        b = new MeshNode(addressOfB, all, 1, QUEUED_BYTES_MAX);
+        a = new MeshNode(addressOfA, all, 1, settings);
+        b = new MeshNode(addressOfB, all, 1, settings);
     }
 
     @AfterEach
@@ -57,7 +59,8 @@ class StuckPeerIT {
     }
 
     @Test
-    void shouldNeitherHoldUpTheOthersNorFillTheMemoryForAPeerThatTakesNothing() {
+    void shouldNeitherHoldUpTheOthersNorFillTheMemoryForAPeerThatTakesNothing() throws IOException {
+        start(1_000);
         Received received = b.subscribe("flood");
         awaitThat(() -> a.hasInterest("flood"));
         wantEverythingOfA();
@@ -72,6 +75,7 @@ class StuckPeerIT {
             }
             int sent = messages;
             awaitThat(() -> received.count() == sent);
+            awaitThat(() -> a.mesh.queuedBytes() < QUEUED_BYTES_MAX * 3 / 4); // a full queue stays until the reset
         }
 
         assertThat(streams.get()).isGreaterThanOrEqualTo(3);
@@ -82,7 +86,8 @@ class StuckPeerIT {
     }
 
     @Test
-    void shouldTellThoseWhoCanWaitLongBeforeThePeerIsGivenUp() {
+    void shouldTellThoseWhoCanWaitLongBeforeThePeerIsGivenUp() throws IOException {
+        start(Timeouts.TIMEOUT.toMillis());
         StreamObserver<MeshFrame> frames = wantEverythingOfA();
         awaitThat(() -> a.mesh.isComplete() && a.hasInterest("flood"));
         // At first the buffers of the stream take some more.

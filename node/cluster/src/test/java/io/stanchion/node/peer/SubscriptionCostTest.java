@@ -84,7 +84,7 @@ class SubscriptionCostTest {
 
     private EmbeddedChannel connect() {
         GatewayState gateway =
-                new GatewayState(here, ConnectionLimits.defaults(), 1, 0, () -> false, () -> true, System::nanoTime);
+                new GatewayState(here, ConnectionLimits.defaults(), 1, 0, () -> false, () -> true, () -> 0);
         ClientPort port = gateway.newPort(
                 ConnectionType.STANDARD,
                 new ServerInfo("N", "n", "2", "", 1, 1_000, "", List.of(), false, ServerInfo.Requirements.NONE, null));

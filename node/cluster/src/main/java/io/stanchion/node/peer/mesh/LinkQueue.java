@@ -1,7 +1,16 @@
 package io.stanchion.node.peer.mesh;
 
 import com.google.protobuf.MessageLite;
+import io.stanchion.gateway.core.flow.SendWindows;
+import io.stanchion.gateway.core.flow.SendWindows.Window;
 import io.stanchion.gateway.core.forwarding.NextHop;
+import io.stanchion.proto.peer.Interest;
+import io.stanchion.proto.peer.InterestFrame;
+import io.stanchion.proto.peer.MeshFrame;
+import io.stanchion.proto.peer.Receipt;
+import io.stanchion.proto.peer.RoutedFrame;
+import io.stanchion.proto.peer.RoutedMessage;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,23 +20,36 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue of one stream to a peer. It holds changes of interest, routed messages and complete frames, in order. Each stream has a new
  * queue, so nothing of an old stream is repeated on the next one. Any thread adds; the thread of the link removes.
+ *
+ * <p>Messages and interest count against the {@link SendWindows} of their account. As a path, the queue stands for the complete frames.
  */
 final class LinkQueue implements NextHop.Path {
-    /** Publishers that can wait are paused when the queue is fuller than this share of its limit. */
-    private static final int WRITABLE_SHARE = 8;
+    static final int FRAME_ITEMS_MAX = 1024;
+    private static final int FRAME_BYTES_MAX = 256 << 10;
+
+    /** Divisors of the limit: with 64 MB, a window has 1 MB, and the replies of a leader wait at 4 MB of complete frames. */
+    private static final int WINDOW_PART = 64;
+
+    private static final int FRAMES_PART = 16;
 
     /** Peers send a keep-alive every second. gRPC takes ten seconds to close the connection to one that is frozen or cut off. */
     static final long SILENT_NANOS_MAX = 1_500_000_000L;
 
     private final Queue<MessageLite> items = new ConcurrentLinkedQueue<>();
-    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong frameBytes = new AtomicLong();
+    private final SendWindows windows;
+
+    /** For the items that were taken. Owned by the thread of the link. */
+    private final Queue<Receipt> dueReceipts = new ArrayDeque<>();
+
     private final long bytesMax;
     private final LongSupplier nanoTime;
-    private volatile boolean overflown;
+
     private volatile long heardNanos;
 
     LinkQueue(long bytesMax, LongSupplier nanoTime) {
         this.bytesMax = bytesMax;
+        this.windows = new SendWindows(bytesMax, bytesMax / WINDOW_PART, this::isSilent);
         this.nanoTime = nanoTime;
         this.heardNanos = nanoTime.getAsLong();
     }
@@ -37,47 +59,130 @@ final class LinkQueue implements NextHop.Path {
         heardNanos = nanoTime.getAsLong();
     }
 
-    /**
-     * Adds an item. Returns false if the queue is full, and from then on always: after a gap the stream is useless and must be replaced.
-     */
-    boolean offer(MessageLite item) {
-        if (overflown) {
-            return false;
-        }
-        if (bytes.addAndGet(item.getSerializedSize()) > bytesMax) {
-            overflown = true;
-            return false;
-        }
-        items.add(item);
-        return true;
+    private boolean isSilent() {
+        return nanoTime.getAsLong() - heardNanos > SILENT_NANOS_MAX;
     }
 
-    /** Deliveries also wait while the peer is silent. If they were sent, they would count as failed and end as dead letters. */
+    SendWindows.OfAccount windowsOf(String account) {
+        return windows.of(RoutedMessages.accountName(account));
+    }
+
+    private Window windowOf(String account, boolean ofDeliveries) {
+        return ofDeliveries
+                ? windowsOf(account).deliveries()
+                : windowsOf(account).plain();
+    }
+
+    private static int bytesOf(MessageLite item) {
+        return item.getSerializedSize() + SendWindows.ITEM_BYTES;
+    }
+
+    /** Returns false, and drops the message, if its account has used up its share. */
+    boolean offer(RoutedMessage message) {
+        Window window = windowOf(message.getAccount(), message.getTerm() != 0);
+        if (!window.hasRoom()) {
+            return false;
+        }
+        window.add(bytesOf(message));
+        return items.add(message);
+    }
+
+    void add(Interest changed) {
+        windowsOf(changed.getAccount()).plain().add(bytesOf(changed));
+        items.add(changed);
+    }
+
+    void add(MeshFrame frame) {
+        frameBytes.addAndGet(bytesOf(frame));
+        items.add(frame);
+    }
+
     @Override
     public boolean isWritable() {
-        return bytes() < bytesMax / WRITABLE_SHARE && nanoTime.getAsLong() - heardNanos <= SILENT_NANOS_MAX;
+        return frameBytes.get() < bytesMax / FRAMES_PART && !isSilent();
     }
 
+    /** Interest and complete frames cannot be dropped. Their senders limit them, so this is only a last resort. */
     boolean isOverflown() {
-        return overflown;
+        return bytes() > 2 * bytesMax;
     }
 
     boolean isEmpty() {
         return items.isEmpty();
     }
 
-    @Nullable
-    MessageLite peek() {
-        return items.peek();
+    /** Takes as many items of one kind from the queue as fit into a frame. */
+    MeshFrame nextFrame() {
+        MessageLite first = take();
+        if (first instanceof MeshFrame whole) {
+            return whole;
+        }
+        return first instanceof Interest change ? interestFrame(change) : routedFrame((RoutedMessage) first);
     }
 
-    MessageLite take() {
+    private MeshFrame interestFrame(Interest first) {
+        InterestFrame.Builder frame = InterestFrame.newBuilder();
+        frame.addInterest(first);
+        while (frame.getInterestCount() < FRAME_ITEMS_MAX && items.peek() instanceof Interest) {
+            frame.addInterest((Interest) take());
+        }
+        return MeshFrame.newBuilder().setInterest(frame).build();
+    }
+
+    private MeshFrame routedFrame(RoutedMessage first) {
+        RoutedFrame.Builder frame = RoutedFrame.newBuilder().addMessages(first);
+        long bytes = first.getSerializedSize();
+        while (frame.getMessagesCount() < FRAME_ITEMS_MAX
+                && bytes < FRAME_BYTES_MAX
+                && items.peek() instanceof RoutedMessage) {
+            RoutedMessage next = (RoutedMessage) take();
+            bytes += next.getSerializedSize();
+            frame.addMessages(next);
+        }
+        return MeshFrame.newBuilder().setRouted(frame).build();
+    }
+
+    private MessageLite take() {
         MessageLite taken = items.remove();
-        bytes.addAndGet(-taken.getSerializedSize());
+        if (taken instanceof RoutedMessage message) {
+            onTaken(message.getAccount(), message.getTerm() != 0, bytesOf(taken));
+        } else if (taken instanceof Interest changed) {
+            onTaken(changed.getAccount(), false, bytesOf(taken));
+        } else {
+            frameBytes.addAndGet(-bytesOf(taken));
+        }
         return taken;
     }
 
+    private void onTaken(String account, boolean ofDeliveries, int bytes) {
+        long awaited = windowOf(account, ofDeliveries).onSent(bytes);
+        if (awaited > 0) {
+            dueReceipts.add(Receipt.newBuilder()
+                    .setAccount(account)
+                    .setOfDeliveries(ofDeliveries)
+                    .setBytes(awaited)
+                    .build());
+        }
+    }
+
+    /** The next receipt to send after the items that were taken; null if none is due. */
+    @Nullable
+    Receipt pollReceipt() {
+        return dueReceipts.poll();
+    }
+
+    void onReturned(Receipt receipt) {
+        windowOf(receipt.getAccount(), receipt.getOfDeliveries()).release(receipt.getBytes());
+    }
+
+    /** Drops the items, and lets the waiting publishers go on. */
+    void close() {
+        windows.close();
+        items.clear();
+    }
+
+    /** Includes the bytes that wait for their receipt. */
     long bytes() {
-        return bytes.get();
+        return windows.bytes() + frameBytes.get();
     }
 }

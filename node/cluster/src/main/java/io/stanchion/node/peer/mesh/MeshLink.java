@@ -1,7 +1,6 @@
 package io.stanchion.node.peer.mesh;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -15,17 +14,19 @@ import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.service.RateLimitedLog;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.PeerAddress;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.peer.WallClock;
+import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
 import io.stanchion.proto.peer.KeepAlive;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.MeshReply;
 import io.stanchion.proto.peer.PeerGrpc;
-import io.stanchion.proto.peer.RoutedFrame;
+import io.stanchion.proto.peer.Receipt;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.time.Instant;
 import java.util.List;
@@ -45,26 +46,29 @@ import org.slf4j.LoggerFactory;
  * {@code peer-<node>}, owns the stream, so a message is written by the thread that encodes it.
  *
  * <p>While the peer is unreachable, messages for it are dropped. Core NATS does not guarantee more, and the streaming service redelivers.
- * If the queue exceeds its limit, the peer has stopped reading, and the stream is replaced by a new one.
+ * A slow peer slows the publishers down, see {@link LinkQueue}. The stream is replaced only if the peer has stopped reading.
  */
 public final class MeshLink implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MeshLink.class);
-    private static final int FRAME_BYTES_MAX = 256 << 10;
-    private static final int FRAME_ITEMS_MAX = 1024;
+    private static final RateLimitedLog drops = new RateLimitedLog(log::warn);
+
     private static final long RETRY_MILLIS_MIN = 50;
     private static final long RETRY_MILLIS_MAX = 1_000;
+
+    /** A stall is counted in checks and not by the clock, so that a pause of this process does not look like one. */
+    private static final int STALL_CHECKS = 10;
 
     private final Supplier<LocalIdentity> self;
     private final String nodeId;
     private final ManagedChannel channel;
     private final AnnouncedInterest interest;
     private final NodeFacts facts;
-    private final long queuedBytesMax;
+    private final MeshSettings settings;
     private final Consumer<Interest> announcer = this::announce;
     private final EventLoop loop;
 
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
-    private final AtomicBoolean resetScheduled = new AtomicBoolean();
+
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     /** Null while the peer is disconnected. */
@@ -87,13 +91,13 @@ public final class MeshLink implements AutoCloseable {
             EventLoop loop,
             AnnouncedInterest interest,
             NodeFacts facts,
-            long queuedBytesMax) {
+            MeshSettings settings) {
         this.self = self;
         this.nodeId = nodeId;
         this.channel = channel;
         this.interest = interest;
         this.facts = facts;
-        this.queuedBytesMax = queuedBytesMax;
+        this.settings = settings;
         this.loop = loop;
         interest.addLink(announcer);
     }
@@ -117,6 +121,12 @@ public final class MeshLink implements AutoCloseable {
     /** The present connection; null while the peer is disconnected. */
     NextHop.@Nullable Path path() {
         return queue;
+    }
+
+    /** The present connection for the messages of one account; null while the peer is disconnected. */
+    NextHop.@Nullable Path path(String account) {
+        LinkQueue open = queue;
+        return open == null ? null : open.windowsOf(account);
     }
 
     /** Tries to connect at once, because the peer has just connected to this node and so is reachable. */
@@ -180,28 +190,24 @@ public final class MeshLink implements AutoCloseable {
             sent.addLarge(content.readableBytes());
             run(() -> offer(open, header, content));
         } else if (open != null) {
-            RoutedMessage routed = RoutedMessages.of(account, message, queueGroups, origin);
-            sent.add(routed);
-            enqueue(open, routed);
+            enqueue(open, RoutedMessages.of(account, message, queueGroups, origin));
         }
     }
 
     /** See {@link Peer#forward(MessagePage)}. */
     void forward(String account, MessagePage page) {
         LinkQueue open = queue;
-        if (open == null) {
-            return;
+        if (open != null) {
+            enqueue(open, RoutedMessages.of(account, page));
         }
-        RoutedMessage built = RoutedMessages.of(account, page);
-        sent.add(built);
-        enqueue(open, built);
     }
 
     /** Sends a frame if the peer is connected. A peer that connects later gets the same information from the first frames. */
     void sendFrame(MeshFrame frame) {
         LinkQueue open = queue;
         if (open != null) {
-            enqueue(open, frame);
+            open.add(frame);
+            scheduleDrain();
         }
     }
 
@@ -217,16 +223,26 @@ public final class MeshLink implements AutoCloseable {
     private void announce(Interest changed) {
         LinkQueue open = queue;
         if (open != null) {
-            enqueue(open, changed);
+            open.add(changed);
+            scheduleDrain();
         }
     }
 
-    private void enqueue(LinkQueue open, MessageLite item) {
-        if (!open.offer(item)) {
-            if (resetScheduled.compareAndSet(false, true)) {
-                run(this::reset);
-            }
-        } else if (drainScheduled.compareAndSet(false, true)) {
+    private void enqueue(LinkQueue open, RoutedMessage message) {
+        if (open.offer(message)) {
+            sent.add(message);
+            scheduleDrain();
+        } else {
+            drops.write(
+                    "dropped a message whose sender cannot wait, because its account has filled the queue to a peer;"
+                            + " check that node and the network node={} account={}",
+                    nodeId,
+                    RoutedMessages.accountName(message.getAccount()));
+        }
+    }
+
+    private void scheduleDrain() {
+        if (drainScheduled.compareAndSet(false, true)) {
             run(this::drain);
         }
     }
@@ -244,13 +260,15 @@ public final class MeshLink implements AutoCloseable {
                 .build());
     }
 
-    private void onHello(Stream answered) {
+    private void onHello(Stream answered, Hello hello) {
         if (answered != stream) {
             return;
         }
         retryMillis = RETRY_MILLIS_MIN;
+        answered.usesReceipts = hello.getUsesReceipts();
+        scheduleStallCheck(answered);
         // From now on changes are queued. A change may also be part of the list below, which does no harm.
-        queue = new LinkQueue(queuedBytesMax, System::nanoTime);
+        queue = new LinkQueue(settings.queuedBytesMax(), System::nanoTime);
         since = Instant.now();
         // They may have changed since this node sent its Hello, when there was no queue yet.
         answered.send(MeshFrame.newBuilder()
@@ -260,7 +278,7 @@ public final class MeshLink implements AutoCloseable {
         InterestFrame.Builder all = InterestFrame.newBuilder();
         for (Interest present : interest.all()) {
             all.addInterest(present);
-            if (all.getInterestCount() == FRAME_ITEMS_MAX) {
+            if (all.getInterestCount() == LinkQueue.FRAME_ITEMS_MAX) {
                 answered.send(MeshFrame.newBuilder().setInterest(all).build());
                 all.clear();
             }
@@ -272,7 +290,7 @@ public final class MeshLink implements AutoCloseable {
 
     private void offer(LinkQueue open, RoutedMessage header, ByteBuf content) {
         if (open == queue) {
-            enqueue(open, large.offer(header, content));
+            sendFrame(large.offer(header, content));
         } else {
             content.release();
         }
@@ -280,7 +298,9 @@ public final class MeshLink implements AutoCloseable {
 
     private void onReply(Stream answered, MeshReply reply) {
         if (reply.hasHello()) {
-            onHello(answered);
+            onHello(answered, reply.getHello());
+        } else if (answered == stream && reply.hasReceipt() && queue != null) {
+            queue.onReturned(reply.getReceipt());
         } else if (answered == stream && reply.hasAccepted()) {
             large.onAccepted(reply.getAccepted());
             drain();
@@ -295,7 +315,8 @@ public final class MeshLink implements AutoCloseable {
         LinkQueue open = queue;
         while (stream != null && open != null && stream.isReady() && (!open.isEmpty() || large.hasChunk())) {
             if (!open.isEmpty()) {
-                stream.send(nextFrame(open));
+                stream.send(open.nextFrame());
+                sendReceipts(stream, open);
             }
             if (large.hasChunk()) {
                 stream.send(large.nextChunk());
@@ -303,51 +324,43 @@ public final class MeshLink implements AutoCloseable {
         }
     }
 
-    /** Takes as many items of one kind from the queue as fit into a frame. */
-    private static MeshFrame nextFrame(LinkQueue open) {
-        MessageLite first = open.take();
-        if (first instanceof MeshFrame whole) {
-            return whole;
+    /** For a peer of an earlier version, the windows count only the queue. */
+    private static void sendReceipts(Stream to, LinkQueue open) {
+        for (Receipt due = open.pollReceipt(); due != null; due = open.pollReceipt()) {
+            if (to.usesReceipts) {
+                to.send(MeshFrame.newBuilder().setReceipt(due).build());
+            } else {
+                open.onReturned(due);
+            }
         }
-        return first instanceof Interest change
-                ? interestFrame(change, open)
-                : routedFrame((RoutedMessage) first, open);
     }
 
-    private static MeshFrame interestFrame(Interest first, LinkQueue open) {
-        InterestFrame.Builder frame = InterestFrame.newBuilder();
-        frame.addInterest(first);
-        while (frame.getInterestCount() < FRAME_ITEMS_MAX && open.peek() instanceof Interest) {
-            frame.addInterest((Interest) open.take());
-        }
-        return MeshFrame.newBuilder().setInterest(frame).build();
+    private void scheduleStallCheck(Stream watched) {
+        var unused = loop.schedule(
+                () -> checkStall(watched), settings.stalledMillisMax() / STALL_CHECKS, TimeUnit.MILLISECONDS);
     }
 
-    private static MeshFrame routedFrame(RoutedMessage first, LinkQueue open) {
-        RoutedFrame.Builder frame = RoutedFrame.newBuilder().addMessages(first);
-        long bytes = first.getSerializedSize();
-        while (frame.getMessagesCount() < FRAME_ITEMS_MAX
-                && bytes < FRAME_BYTES_MAX
-                && open.peek() instanceof RoutedMessage) {
-            RoutedMessage next = (RoutedMessage) open.take();
-            bytes += next.getSerializedSize();
-            frame.addMessages(next);
-        }
-        return MeshFrame.newBuilder().setRouted(frame).build();
-    }
-
-    private void reset() {
-        resetScheduled.set(false);
+    private void checkStall(Stream watched) {
         LinkQueue open = queue;
-        if (open != null && open.isOverflown() && stream != null) {
+        if (watched != stream || open == null) {
+            return;
+        }
+        watched.stalledChecks = watched.isReady() ? 0 : watched.stalledChecks + 1;
+        if (watched.stalledChecks > STALL_CHECKS || open.isOverflown()) {
             log.warn("peer has stopped reading, reopening the stream node={} queuedBytes={}", nodeId, open.bytes());
-            stream.cancel();
-            end(stream, "queue over its bound");
+            watched.cancel();
+            end(watched, "it has stopped reading");
+        } else {
+            scheduleStallCheck(watched);
         }
     }
 
-    private void onEnd(Stream ended, String why) {
-        end(ended, why);
+    private void dropQueue() {
+        LinkQueue open = queue;
+        queue = null;
+        if (open != null) {
+            open.close();
+        }
     }
 
     private void end(Stream ended, String why) {
@@ -359,7 +372,7 @@ public final class MeshLink implements AutoCloseable {
         if (queue != null && !closed) {
             log.info("lost peer node={} reason={}", nodeId, why);
         }
-        queue = null;
+        dropQueue();
         if (closed) {
             finished.complete(null);
         } else {
@@ -388,8 +401,9 @@ public final class MeshLink implements AutoCloseable {
                 return;
             }
             while (!last.isEmpty()) {
-                stream.send(nextFrame(last));
+                stream.send(last.nextFrame());
             }
+            last.close();
             stream.complete();
         });
         return finished;
@@ -401,7 +415,7 @@ public final class MeshLink implements AutoCloseable {
         interest.removeLink(announcer);
         run(() -> {
             closed = true;
-            queue = null;
+            dropQueue();
             if (stream != null) {
                 stream.cancel();
             }
@@ -411,6 +425,10 @@ public final class MeshLink implements AutoCloseable {
     /** One connection attempt. gRPC calls it on its event loops; it passes the work to the loop of the link. */
     private final class Stream implements ClientResponseObserver<MeshFrame, MeshReply> {
         private @Nullable ClientCallStreamObserver<MeshFrame> call;
+        private boolean usesReceipts;
+
+        /** Since the last frame was sent. */
+        private int stalledChecks;
 
         @Override
         public void beforeStart(ClientCallStreamObserver<MeshFrame> started) {
@@ -424,6 +442,7 @@ public final class MeshLink implements AutoCloseable {
 
         void send(MeshFrame frame) {
             if (call != null) {
+                stalledChecks = 0;
                 call.onNext(frame);
             }
         }
@@ -447,12 +466,12 @@ public final class MeshLink implements AutoCloseable {
 
         @Override
         public void onError(Throwable failure) {
-            run(() -> onEnd(this, String.valueOf(failure.getMessage())));
+            run(() -> end(this, String.valueOf(failure.getMessage())));
         }
 
         @Override
         public void onCompleted() {
-            run(() -> onEnd(this, "closed by the peer"));
+            run(() -> end(this, "closed by the peer"));
         }
     }
 

@@ -13,18 +13,28 @@ import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.proto.Recipient;
+import io.stanchion.proto.jetstream.LeaderFrame;
+import io.stanchion.proto.jetstream.NumberedReply;
+import io.stanchion.proto.jetstream.NumberedRequest;
 import io.stanchion.proto.peer.Hello;
+import io.stanchion.proto.peer.Interest;
+import io.stanchion.proto.peer.InterestFrame;
 import io.stanchion.proto.peer.KeepAlive;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.MeshReply;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The stream of a peer to this node. gRPC calls it from one thread at a time, in order. Messages go directly to the router. */
+/** The stream of a peer to this node. Owned by the event loop of its connection, which also passes the messages to the routers. */
 public final class MeshSession implements StreamObserver<MeshFrame> {
+    private static final Logger log = LoggerFactory.getLogger(MeshSession.class);
+
     /**
      * gRPC closes a connection on which the caller has read nothing for ten seconds, unless its PING is answered quickly. Under load that PING
      * waits behind megabytes of messages. So this node answers at this interval while it reads frames.
@@ -37,6 +47,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
     private final PeerMesh mesh;
     private final StreamObserver<MeshReply> answers;
     private final IncomingLargeMessages large;
+    private final AccountInboxes inboxes;
     private final LongSupplier nanoTime;
     private @Nullable MeshLink caller;
     private long keptAliveNanos;
@@ -46,7 +57,9 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
     private boolean isAnswering = true;
 
     /** @param nanoTime a monotonic clock, as System.nanoTime */
-    public MeshSession(PeerMesh mesh, StreamObserver<MeshReply> answers, LongSupplier nanoTime) {
+    public MeshSession(
+            PeerMesh mesh, StreamObserver<MeshReply> answers, ScheduledExecutorService loop, LongSupplier nanoTime) {
+        this.inboxes = new AccountInboxes(loop, nanoTime, this::fail);
         this.nanoTime = nanoTime;
         this.keptAliveNanos = nanoTime.getAsLong();
         this.mesh = mesh;
@@ -82,6 +95,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
         } else if (known != null) {
             known.onHeard();
             onFrame(known, frame);
+            inboxes.run();
             keepAlive();
         }
     }
@@ -97,6 +111,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
             return;
         }
         process = hello.getProcess();
+        inboxes.onHello(hello);
         caller = mesh.onCaller(this, hello);
         mesh.clocks().heard(hello.getNodeId(), hello.getWallNanos());
         answer(MeshReply.newBuilder().setHello(mesh.self().hello()).build());
@@ -115,24 +130,35 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
                 .asRuntimeException());
     }
 
+    private void fail(RuntimeException failure) {
+        log.error("ending the stream of a peer after an internal error", failure);
+        onError(failure);
+        answers.onError(Status.INTERNAL.asRuntimeException());
+    }
+
     private void onFrame(MeshLink from, MeshFrame frame) {
         switch (frame.getFrameCase()) {
-            case INTEREST -> mesh.onInterest(this, from, frame.getInterest());
-            case ACKS, ACKS_REQUEST, ACKS_COMMITTED, PREFETCH -> mesh.onAcks(this, from, frame);
+            case INTEREST -> onInterest(from, frame.getInterest());
+            case ACKS, ACKS_REQUEST, ACKS_COMMITTED -> mesh.onAcks(this, from, frame);
+            case PREFETCH -> {
+                String account = frame.getPrefetch().getAccount();
+                inboxes.add(account.isEmpty() ? mesh.homeAccount() : account, () -> mesh.onAcks(this, from, frame));
+            }
             case DRAIN_REQUEST, DRAINED -> mesh.onDrain(this, from, frame);
-            case LEADER -> mesh.onLeaderFrame(this, from, frame.getLeader());
+            case LEADER ->
+                mesh.onLeaderFrame(
+                        this, from, inboxes.isEmpty() ? frame.getLeader() : queuePulls(from, frame.getLeader()));
             case ROUTED -> {
-                if (mesh.isCurrent(this, from)) {
-                    for (RoutedMessage message : frame.getRouted().getMessagesList()) {
-                        from.received().add(message);
-                        if (message.getLengthsCount() > 0) {
-                            deliverPage(message);
-                        } else {
-                            deliver(message);
-                        }
-                    }
+                for (RoutedMessage message : frame.getRouted().getMessagesList()) {
+                    inboxes.add(message.getAccount(), () -> onRouted(from, message));
                 }
             }
+            case RECEIPT ->
+                inboxes.add(
+                        frame.getReceipt().getAccount(),
+                        () -> answer(MeshReply.newBuilder()
+                                .setReceipt(frame.getReceipt())
+                                .build()));
             case LARGE_OFFER -> large.onOffer(frame.getLargeOffer());
             case LARGE_CHUNK ->
                 large.onChunk(frame.getLargeChunk(), (header, content) -> deliverLarge(from, header, content));
@@ -147,6 +173,52 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
         }
     }
 
+    private void onInterest(MeshLink from, InterestFrame frame) {
+        for (Interest changed : frame.getInterestList()) {
+            inboxes.add(changed.getAccount(), () -> mesh.onInterest(this, from, changed));
+        }
+        if (frame.getComplete()) {
+            inboxes.addToAll(() -> mesh.onInterestComplete(this, from));
+        }
+    }
+
+    /** A pull must follow the interest in its inbox, and its end must follow its messages. Returns the rest of the frame. */
+    private LeaderFrame queuePulls(MeshLink from, LeaderFrame frame) {
+        LeaderFrame.Builder rest = frame.toBuilder().clearRequests().clearReplies();
+        for (NumberedRequest each : frame.getRequestsList()) {
+            if (each.getRequest().getConsumer().hasPull()) {
+                LeaderFrame pull = LeaderFrame.newBuilder()
+                        .setTerm(frame.getTerm())
+                        .addRequests(each)
+                        .build();
+                inboxes.add(each.getRequest().getAccount(), () -> mesh.onLeaderFrame(this, from, pull));
+            } else {
+                rest.addRequests(each);
+            }
+        }
+        for (NumberedReply each : frame.getRepliesList()) {
+            if (each.getPullAccount().isEmpty()) {
+                rest.addReplies(each);
+            } else {
+                LeaderFrame end = LeaderFrame.newBuilder().addReplies(each).build();
+                inboxes.add(each.getPullAccount(), () -> mesh.onLeaderFrame(this, from, end));
+            }
+        }
+        return rest.build();
+    }
+
+    private void onRouted(MeshLink from, RoutedMessage message) {
+        if (!mesh.isCurrent(this, from)) {
+            return;
+        }
+        from.received().add(message);
+        if (message.getLengthsCount() > 0) {
+            deliverPage(message);
+        } else {
+            deliver(message);
+        }
+    }
+
     private void keepAlive() {
         long now = nanoTime.getAsLong();
         if (now - keptAliveNanos >= KEEP_ALIVE_NANOS) {
@@ -156,10 +228,17 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
     }
 
     private void deliverLarge(MeshLink from, RoutedMessage header, ByteBuf content) {
-        if (mesh.isCurrent(this, from)) {
-            from.received().addLarge(content.readableBytes());
-            deliver(header, content);
-        }
+        content.retain();
+        inboxes.add(header.getAccount(), () -> {
+            try {
+                if (mesh.isCurrent(this, from)) {
+                    from.received().addLarge(content.readableBytes());
+                    deliver(header, content);
+                }
+            } finally {
+                content.release();
+            }
+        });
     }
 
     private void deliverPage(RoutedMessage routed) {
@@ -216,8 +295,10 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
     @Override
     public void onCompleted() {
         stopAnswering();
-        onEnd();
-        answers.onCompleted();
+        inboxes.addToAll(() -> {
+            onEnd();
+            answers.onCompleted();
+        });
     }
 
     private void onEnd() {

@@ -18,7 +18,7 @@ public record PeerInAccount(MeshLink link, String account) implements Peer {
 
     @Override
     public @Nullable Path path() {
-        return link.path();
+        return link.path(account);
     }
 
     @Override

@@ -21,7 +21,6 @@ import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.FactsFrame;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
-import io.stanchion.proto.peer.InterestFrame;
 import io.stanchion.proto.peer.MeshFrame;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,7 +57,7 @@ public final class PeerMesh implements AutoCloseable {
     private final AnnouncedInterest interest = new AnnouncedInterest();
     private final NodeFacts facts = new NodeFacts();
     private final PeerChannels channels;
-    private final long queuedBytesMax;
+    private final MeshSettings settings;
     private final Map<String, LinkedPeer> links = new ConcurrentSkipListMap<>();
     private final Map<String, Caller> callers = new ConcurrentHashMap<>();
 
@@ -106,15 +105,13 @@ public final class PeerMesh implements AutoCloseable {
         void onLeaderFrame(String nodeId, LeaderFrame frame);
     }
 
-    /**
-     * @param queuedBytesMax limit of the queue for one peer; beyond it the stream is replaced
-     */
-    public PeerMesh(LocalIdentity self, PeerChannels channels, Accounts accounts, Events events, long queuedBytesMax) {
+    public PeerMesh(
+            LocalIdentity self, PeerChannels channels, Accounts accounts, Events events, MeshSettings settings) {
         this.self = self;
         this.accounts = accounts;
         this.events = events;
         this.channels = channels;
-        this.queuedBytesMax = queuedBytesMax;
+        this.settings = settings;
         facts.onOwnChange(this::announceFacts);
         listening.add(accounts.listen(account -> listening.add(account.router().listen(interest.in(account.name())))));
     }
@@ -135,7 +132,7 @@ public final class PeerMesh implements AutoCloseable {
             ManagedChannel channel = channels.to(nodeId);
             EventLoop loop = channels.loopTo(nodeId);
             if (channel != null && loop != null && !links.containsKey(nodeId)) {
-                MeshLink link = new MeshLink(() -> self, nodeId, channel, loop, interest, facts, queuedBytesMax);
+                MeshLink link = new MeshLink(() -> self, nodeId, channel, loop, interest, facts, settings);
                 links.put(nodeId, new LinkedPeer(address, channel, link));
                 link.start();
             }
@@ -279,11 +276,19 @@ public final class PeerMesh implements AutoCloseable {
         return caller != null && caller.session == session;
     }
 
-    void onInterest(MeshSession session, MeshLink link, InterestFrame frame) {
+    String homeAccount() {
+        return settings.homeAccount();
+    }
+
+    void onInterest(MeshSession session, MeshLink link, Interest changed) {
         change(session, link, caller -> {
-            frame.getInterestList().forEach(changed -> onInterest(link, accountOf(changed), changed));
-            return frame.getComplete() ? caller.asComplete() : caller;
+            onInterest(link, accountOf(changed), changed);
+            return caller;
         });
+    }
+
+    void onInterestComplete(MeshSession session, MeshLink link) {
+        change(session, link, Caller::asComplete);
     }
 
     private Account accountOf(Interest interest) {

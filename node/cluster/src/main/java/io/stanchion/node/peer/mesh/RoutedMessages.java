@@ -25,6 +25,11 @@ final class RoutedMessages {
 
     private RoutedMessages() {}
 
+    /** The name of the account in a frame, where that of the global account is empty. */
+    static String accountName(String inFrame) {
+        return inFrame.isEmpty() ? Account.GLOBAL : inFrame;
+    }
+
     static RoutedMessage of(String account, MessagePage page) {
         RoutedMessage.Builder routed = RoutedMessage.newBuilder()
                 .setSubject(AnnouncedInterest.bytes(page.subject()))

@@ -1,9 +1,6 @@
 package io.stanchion.node.peer.server;
 
-import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -41,7 +38,6 @@ import io.stanchion.proto.peer.StatusRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -95,10 +91,12 @@ public final class PeerServer implements AutoCloseable {
         this.clusterId = clusterId;
         this.ports = ports;
         this.mesh = mesh;
+        MeshOnLoop meshOnLoop = new MeshOnLoop();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
                 .addService(new Service())
                 .executor(GrpcThreads.POOL)
-                .callExecutor(new MeshOnLoop())
+                .addTransportFilter(meshOnLoop)
+                .callExecutor(meshOnLoop)
                 .intercept(new CallerAddress())
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
@@ -142,21 +140,10 @@ public final class PeerServer implements AutoCloseable {
         return Status.FAILED_PRECONDITION.withDescription(objection).asRuntimeException();
     }
 
-    /**
-     * The event loop that reads a message from another node also passes it to the router, which never blocks. A thread in between took a
-     * fifth of the CPU time of a delivery. All other calls run on gRPC's threads.
-     */
-    private static final class MeshOnLoop implements ServerCallExecutorSupplier {
-        @Override
-        public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {
-            return call.getMethodDescriptor().equals(PeerGrpc.getMeshMethod()) ? Runnable::run : null;
-        }
-    }
-
     private final class Service extends PeerGrpc.PeerImplBase {
         @Override
         public StreamObserver<MeshFrame> mesh(StreamObserver<MeshReply> answers) {
-            return new MeshSession(mesh, answers, System::nanoTime);
+            return new MeshSession(mesh, answers, MeshOnLoop.currentLoop(), System::nanoTime);
         }
 
         @Override

@@ -46,7 +46,7 @@ class MeshLinkIT {
             Objects.requireNonNull(channels.loopTo("b")),
             new AnnouncedInterest(),
             new NodeFacts(),
-            1 << 20);
+            MeshSettings.defaults(Account.GLOBAL));
     private Server peer;
 
     @AfterEach

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.node.peer.LocalIdentity;
@@ -23,6 +26,7 @@ import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.MeshReply;
+import io.stanchion.proto.peer.Receipt;
 import io.stanchion.proto.peer.RoutedFrame;
 import io.stanchion.proto.peer.RoutedMessage;
 import java.util.ArrayList;
@@ -43,8 +47,9 @@ class MeshSessionIT {
             channels,
             accounts,
             Meshes.hearing(addresses -> urls.add(addresses.nats())),
-            1 << 20);
+            MeshSettings.defaults(Account.GLOBAL));
 
+    private final EmbeddedChannel loop = new EmbeddedChannel();
     private long nowNanos;
 
     @BeforeEach
@@ -203,6 +208,35 @@ class MeshSessionIT {
         assertThat(unknownBefore.hasInterest(Subject.of("news"))).isFalse();
     }
 
+    @Test
+    void shouldLetOtherAccountsPassOneWhoseMessagesTakeLong() {
+        Received slow = subscribe("slow");
+        router.subscribe(Subject.of("slow"), null, Scope.CLUSTER, message -> {
+            nowNanos += TimeShare.TURN_NANOS;
+            return true;
+        });
+        Received ofShop = new Received();
+        accounts.named("SHOP").router().subscribe(Subject.of("orders"), null, Scope.CLUSTER, ofShop);
+        MeshFrame.Builder toShop = routed("orders", "fast").toBuilder();
+        toShop.getRoutedBuilder().getMessagesBuilder(0).setAccount("SHOP");
+        UnknownPeer b = newPeer("b");
+        loop.freezeTime();
+
+        List.of("1", "2", "3").forEach(text -> b.say(routed("slow", text)));
+        b.say(MeshFrame.newBuilder().setReceipt(Receipt.getDefaultInstance()).build());
+        b.say(toShop.build());
+        assertThat(ofShop.texts()).containsExactly("fast");
+        assertThat(slow.texts()).containsExactly("1");
+        assertThat(b.receipts).isZero();
+
+        loop.runPendingTasks();
+        assertThat(b.receipts).isOne();
+        List.of("4", "5").forEach(text -> b.say(routed("slow", text)));
+        b.session.onCompleted();
+        loop.runPendingTasks();
+        assertThat(slow.texts()).containsExactly("1", "2", "3", "4", "5");
+    }
+
     private Received subscribe(String subject) {
         Received received = new Received();
         received.interest = router.subscribe(Subject.of(subject), null, Scope.SERVICE, message -> false);
@@ -222,6 +256,7 @@ class MeshSessionIT {
                 .setHello(Hello.newBuilder()
                         .setClusterId(clusterId)
                         .setNodeId(nodeId)
+                        .setUsesReceipts(true)
                         .setClientUrls(ClientUrls.newBuilder().addUrls(nodeId + ".example")))
                 .build();
     }
@@ -246,10 +281,11 @@ class MeshSessionIT {
 
     /** One who calls. */
     private final class UnknownPeer implements StreamObserver<MeshReply> {
-        private final MeshSession session = new MeshSession(mesh, this, () -> nowNanos);
+        private final MeshSession session = new MeshSession(mesh, this, loop.eventLoop(), () -> nowNanos);
         private String refusal = "";
         private int welcomes;
         private int keepAlives;
+        private int receipts;
 
         void say(MeshFrame frame) {
             session.onNext(frame);
@@ -259,6 +295,8 @@ class MeshSessionIT {
         public void onNext(MeshReply reply) {
             if (reply.hasKeepAlive()) {
                 keepAlives++;
+            } else if (reply.hasReceipt()) {
+                receipts++;
             } else {
                 assertThat(reply.getHello().getNodeId()).isEqualTo("a");
                 welcomes++;

@@ -1,0 +1,86 @@
+package io.stanchion.gateway.core.flow;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stanchion.fair.FairExecutor;
+import io.stanchion.fair.Slots;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the messages of the cluster itself that are expensive to route. A client chooses its inbox, and may subscribe to it 50 000 times. Each
+ * PubAck or delivery would then take milliseconds on a thread that all accounts need, so the thread {@code fan-out} takes over. The messages of
+ * one subject keep their order. One for each router; thread-safe.
+ */
+public final class FanOutQueue {
+    private static final Logger log = LoggerFactory.getLogger(FanOutQueue.class);
+    private static final FairExecutor THREAD = new FairExecutor(new DefaultThreadFactory("fan-out", true), Slots.of(1));
+    private static final AtomicLong NUMBERS = new AtomicLong();
+
+    /** Further messages are dropped. */
+    private static final long BYTES_MAX = 8 << 20;
+
+    private static final long WRITABLE_BYTES_MAX = BYTES_MAX / 8;
+
+    /** The heap that a queued message takes besides its subject and content. */
+    private static final int OVERHEAD_BYTES = 384;
+
+    /** A router does not know the name of its account. */
+    private final String account = Long.toString(NUMBERS.incrementAndGet());
+
+    private final Consumer<Message> publish;
+    private final Map<Subject, Integer> queuedBySubject = new ConcurrentHashMap<>();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicBoolean isDropLogged = new AtomicBoolean();
+
+    public FanOutQueue(Consumer<Message> publish) {
+        this.publish = publish;
+    }
+
+    /** If true, the next message with this subject must be queued too. */
+    public boolean contains(Subject subject) {
+        return bytes.get() > 0 && queuedBySubject.containsKey(subject);
+    }
+
+    public boolean isWritable() {
+        return bytes.get() < WRITABLE_BYTES_MAX;
+    }
+
+    public void add(Message message) {
+        if (bytes.get() >= BYTES_MAX) {
+            if (!isDropLogged.getAndSet(true)) {
+                log.warn(
+                        "dropping responses and deliveries, because their subjects match too many subscriptions; use fewer subject={}",
+                        message.subject());
+            }
+            return;
+        }
+        ByteBuf content = message.content().retain();
+        long size = OVERHEAD_BYTES
+                + message.subject().length()
+                + (ChunkedBuffer.isChunked(content) ? 0L : content.readableBytes());
+        bytes.addAndGet(size);
+        queuedBySubject.merge(message.subject(), 1, Integer::sum);
+        THREAD.execute(account, () -> publishQueued(message, size));
+    }
+
+    private void publishQueued(Message message, long size) {
+        try {
+            publish.accept(message);
+        } finally {
+            message.content().release();
+            queuedBySubject.computeIfPresent(message.subject(), (subject, count) -> count == 1 ? null : count - 1);
+            if (bytes.addAndGet(-size) == 0) {
+                isDropLogged.set(false);
+            }
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.stanchion.gateway.core.flow;
+
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.forwarding.NextHop;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Divides the queue to another node or server between the accounts. Each account has a small window, beyond which its publishers wait. So the
+ * queue stays short, and can keep its order. Thread-safe.
+ *
+ * <p>The deliveries of a leader have a window of their own, so that they and the plain messages of their account cannot starve each other.
+ */
+public final class SendWindows {
+    /** The heap that a queued item takes besides its bytes. */
+    public static final int ITEM_BYTES = 128;
+
+    /** In windows. */
+    private static final int FULL_FACTOR = 4;
+
+    /** A pause would also hold up the messages for other receivers, and a short queue gains nothing while nobody reads it. */
+    private static final int SILENT_FACTOR = 8;
+
+    /** An account may hold this many times as much as remains free. */
+    private static final int ACCOUNT_FACTOR = 3;
+
+    private static final int RECEIPTS_PER_WINDOW = 4;
+
+    private final long bytesMax;
+    private final long windowBytes;
+    private final BooleanSupplier isSilent;
+    private final AtomicLong totalBytes = new AtomicLong();
+    private final Map<String, OfAccount> accounts = new ConcurrentHashMap<>();
+    private volatile boolean isClosed;
+
+    /** @param isSilent whether the receiver seems to be frozen or cut off */
+    public SendWindows(long bytesMax, long windowBytes, BooleanSupplier isSilent) {
+        this.bytesMax = bytesMax;
+        this.windowBytes = windowBytes;
+        this.isSilent = isSilent;
+    }
+
+    public OfAccount of(String account) {
+        OfAccount known = accounts.get(account);
+        return known == null ? accounts.computeIfAbsent(account, name -> new OfAccount()) : known;
+    }
+
+    /** The bytes in all windows. */
+    public long bytes() {
+        return totalBytes.get();
+    }
+
+    /** The connection, as one account sees it. */
+    public final class OfAccount implements NextHop.Path {
+        private final Window plain = new Window();
+        private final Window deliveries = new Window();
+
+        private OfAccount() {}
+
+        /** For interest, and for all messages but the deliveries of a leader. */
+        public Window plain() {
+            return plain;
+        }
+
+        public Window deliveries() {
+            return deliveries;
+        }
+
+        public Window windowOf(Message message) {
+            return message.term() == null ? plain : deliveries;
+        }
+
+        /** Deliveries also wait while the receiver is silent. If they were sent, they would count as failed and end as dead letters. */
+        @Override
+        public boolean isWritable() {
+            return !deliveries.exceeds(2) && !plain.exceeds(2 * FULL_FACTOR) && !isSilent.getAsBoolean();
+        }
+    }
+
+    /** Counts bytes from when they are queued until their receipt. */
+    public final class Window implements Backlog {
+        private final AtomicLong bytes = new AtomicLong();
+
+        /** Sent, but too few for a receipt. They do not count, so an idle account holds nothing. Owned by the sending thread. */
+        private long uncountedBytes;
+
+        private Window() {}
+
+        /** False if a message must be dropped. Only senders that cannot wait get this far. */
+        public boolean hasRoom() {
+            return !exceeds(1) || bytes.get() < ACCOUNT_FACTOR * (bytesMax - totalBytes.get());
+        }
+
+        public void add(int itemBytes) {
+            change(itemBytes);
+            Backpressure.onAdded(this, itemBytes);
+        }
+
+        /** Returns the bytes for which the caller must now ask a receipt, and then call {@link #release}; mostly 0. Sending thread. */
+        public long onSent(int itemBytes) {
+            uncountedBytes += itemBytes;
+            long awaited = uncountedBytes >= windowBytes / RECEIPTS_PER_WINDOW ? uncountedBytes : 0;
+            uncountedBytes -= awaited;
+            change(awaited - itemBytes);
+            return awaited;
+        }
+
+        public void release(long receivedBytes) {
+            change(-receivedBytes);
+        }
+
+        private void change(long by) {
+            bytes.addAndGet(by);
+            totalBytes.addAndGet(by);
+        }
+
+        private boolean exceeds(int windows) {
+            return bytes.get() >= windows * windowBytes;
+        }
+
+        private boolean pausesAt(int windows) {
+            return !isClosed && exceeds(windows) && (exceeds(SILENT_FACTOR * windows) || !isSilent.getAsBoolean());
+        }
+
+        @Override
+        public boolean isCongested() {
+            return pausesAt(1);
+        }
+
+        @Override
+        public boolean isFull() {
+            return pausesAt(totalBytes.get() > bytesMax / 2 ? 1 : FULL_FACTOR);
+        }
+    }
+
+    /** The connection has ended, so nobody waits for it any longer. */
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,54 @@
+package io.stanchion.gateway.core.flow;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Runs tasks in order as one {@link Job}. The caller bounds their number. Owned by the event loop. */
+public final class TaskQueue {
+    /** Linked, so that it keeps no memory after a burst. */
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+    private final Job job;
+    private boolean isRunning;
+
+    public TaskQueue(TimeShare share, Backpressure.Policy policy) {
+        this.job = new Job(share, policy, this::runTasks);
+    }
+
+    /** The task waits for {@link #run}. */
+    public void add(Runnable task) {
+        tasks.add(task);
+    }
+
+    /** Runs as many tasks as the account has time for, and the others in its later turns. */
+    public void run() {
+        if (!isRunning && !tasks.isEmpty()) {
+            job.run();
+        }
+    }
+
+    public void execute(Runnable task) {
+        add(task);
+        run();
+    }
+
+    public boolean isEmpty() {
+        return tasks.isEmpty();
+    }
+
+    /** See {@link Job#moveTo}. */
+    public void moveTo(TimeShare share) {
+        job.moveTo(share);
+    }
+
+    private void runTasks() {
+        isRunning = true;
+        try {
+            while (!tasks.isEmpty() && job.mayContinue()) {
+                tasks.remove().run();
+            }
+        } finally {
+            isRunning = false;
+        }
+    }
+}

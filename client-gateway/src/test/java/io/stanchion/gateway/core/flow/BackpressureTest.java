@@ -1,0 +1,66 @@
+package io.stanchion.gateway.core.flow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.Collections;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BackpressureTest {
+    private static final int WINDOW_BYTES = 1 << 20;
+    private static final int MESSAGE_BYTES = 2 * Backpressure.ALLOWANCE_BYTES;
+
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private boolean isSilent;
+    private final SendWindows windows = new SendWindows(64L * WINDOW_BYTES, WINDOW_BYTES, () -> isSilent);
+    private final SendWindows.Window window = windows.of("eve").plain();
+    private long nanos;
+
+    /** Offers 100 messages for a while, to a queue that nobody reads. Returns how many were sent. */
+    private long flood(Backpressure.Policy policy, int millis, Runnable send) {
+        loop.freezeTime();
+        TaskQueue input = new TaskQueue(new TimeShare(loop.eventLoop(), () -> nanos), policy);
+        Collections.nCopies(100, send).forEach(input::execute);
+        for (int i = 0; i < millis; i++) {
+            nanos += TimeUnit.MILLISECONDS.toNanos(1);
+            loop.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+            loop.runPendingTasks();
+        }
+        return windows.bytes() / MESSAGE_BYTES;
+    }
+
+    private void send() {
+        window.add(MESSAGE_BYTES);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLIENT, 8", "SERVER, 16", "SHARED_LINK, 70", "NEVER, 100"})
+    void shouldStopAClientButOnlySlowAServerDown(Backpressure.Policy policy, int sent) {
+        assertThat(flood(policy, 1_000, this::send)).isEqualTo(sent);
+    }
+
+    @Test
+    void shouldNotLetTheLinkOfAnImporterStopTheExporter() {
+        assertThat(flood(Backpressure.Policy.CLIENT, 50, () -> Backpressure.export(this::send)))
+                .isEqualTo(18);
+    }
+
+    @Test
+    void shouldQueueMoreForASilentReceiver() {
+        isSilent = true;
+        assertThat(flood(Backpressure.Policy.CLIENT, 10, this::send)).isEqualTo(64);
+    }
+
+    @Test
+    void shouldLeaveRoomForOtherAccountsIfASenderCannotWait() {
+        while (window.hasRoom()) {
+            send();
+        }
+        assertThat(windows.bytes()).isEqualTo(48L * WINDOW_BYTES);
+        assertThat(windows.of("ann").plain().hasRoom()).isTrue();
+        assertThat(windows.of("ann").isWritable()).isTrue();
+    }
+}

@@ -1,0 +1,64 @@
+package io.stanchion.gateway.core.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Interest;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Scope;
+import io.stanchion.gateway.core.Subject;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FanOutQueueTest {
+    private static final int TOKENS = 12;
+    private static final Subject INBOX = Subject.of("inbox" + ".a".repeat(TOKENS));
+
+    private final Router router = new Router();
+    private final List<String> received = new CopyOnWriteArrayList<>();
+
+    private Interest subscribe(String kind, int number) {
+        String wildcards = IntStream.range(0, TOKENS)
+                .mapToObj(bit -> ((number >> bit) & 1) == 0 ? ".a" : ".*")
+                .collect(Collectors.joining("", "inbox", ".never"));
+        Subject pattern = kind.equals("wildcards") ? Subject.of(wildcards) : INBOX;
+        return router.subscribe(
+                pattern, kind.equals("groups") ? Subject.of("g" + number) : null, Scope.CLUSTER, message -> true);
+    }
+
+    private void reply(int number) {
+        assertThat(router.publish(new Message(INBOX, null, 0, Unpooled.copyInt(number))))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "groups", "wildcards"})
+    void shouldRouteExpensiveRepliesOnAnotherThreadAndKeepTheirOrder(String kind) {
+        Thread caller = Thread.currentThread();
+        CompletableFuture<Void> allSent = new CompletableFuture<>();
+        router.subscribe(INBOX, null, Scope.CLUSTER, message -> {
+            boolean isDirect = Thread.currentThread().equals(caller);
+            if (!isDirect) {
+                allSent.join();
+            }
+            return received.add(message.content().getInt(0) + (isDirect ? " direct" : " queued"));
+        });
+
+        reply(1);
+        List<Interest> many = IntStream.range(0, 1 << TOKENS)
+                .mapToObj(number -> subscribe(kind, number))
+                .toList();
+        reply(2);
+        many.forEach(Interest::close);
+        reply(3);
+        allSent.complete(null);
+
+        await().untilAsserted(() -> assertThat(received).containsExactly("1 direct", "2 queued", "3 queued"));
+    }
+}
