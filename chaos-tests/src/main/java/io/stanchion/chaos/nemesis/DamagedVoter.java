@@ -83,7 +83,7 @@ record DamagedVoter(Damage damage) implements Nemesis {
     private void loseEntriesSince(Path copy, Path data) throws IOException {
         if (damage == Damage.LATE_COPY) {
             Directories.delete(data);
-            Directories.move(copy, data);
+            Directories.copy(copy, data);
             return;
         }
         for (Path segment : Directories.find(data.resolve("raft"), "log_inprogress_")) {
