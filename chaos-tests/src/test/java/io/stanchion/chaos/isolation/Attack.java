@@ -66,10 +66,10 @@ record Attack(Policy policy, Content content, Readers readers, Filters filters, 
         ALL(1),
         WILDCARD(1),
         MANY_UNMATCHED(1024),
-        /** Each has its own pattern of wildcards, and differs from a deep subject only in the last token. */
-        DEEP_UNMATCHED(1024);
+        /** Each has its own pattern of wildcards, and differs from a deep subject only in the last token. The server refuses 1024 of them. */
+        DEEP_UNMATCHED(200);
 
-        private final int count;
+        final int count;
 
         Filters(int count) {
             this.count = count;

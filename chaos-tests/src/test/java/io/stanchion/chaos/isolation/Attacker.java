@@ -24,7 +24,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Carries out one {@link Attack}. The server may refuse, throttle or disconnect the attacker at any point after the stream exists. */
+/** Carries out one {@link Attack}. The server must accept its stream and consumers, and may refuse, throttle or disconnect the rest. */
 final class Attacker {
     static final int CONSUMERS = 10;
     static final int FURTHER_STREAMS = 19;
@@ -115,7 +115,12 @@ final class Attacker {
                             Frames.INBOX,
                             attack.consumerJson().getBytes(US_ASCII));
                 }
-                call("CONSUMER.CREATE.T.c0", attack.consumerJson());
+                String reply = call("CONSUMER.CREATE.T.c0", attack.consumerJson());
+                if (attack.policy() != Attack.Policy.WORK_QUEUE) { // which takes only one of them
+                    assertThat(reply)
+                            .as("without consumers, %s tests nothing", attack)
+                            .doesNotContain("\"code\":400");
+                }
             }
         }
     }

@@ -48,13 +48,16 @@ class IsolationIT {
         probes.stop();
     }
 
-    /** Attacks that have stalled the bystander before, or those in {@code -Dattack}, separated by commas. */
+    /** One attack for each known way to stall the bystander, or those in {@code -Dattack}, separated by commas. */
     static Stream<Attack> regressions() {
         String known = """
                 LIMITS/MANY_SUBJECTS/PULL_CONSUMERS/MANY_UNMATCHED/CREATE_CONSUMER/ONE_AT_LEADER
                 LIMITS/LARGE_MESSAGES/NONE/ALL/PLAIN_PUBLISH/ONE_AT_LEADER
                 LIMITS/PURGED_SUBJECTS/NONE/WILDCARD/EXPECTED_SEQUENCE/ONE_AT_LEADER
                 LIMITS/PURGED_SUBJECTS/NONE/WILDCARD/EXPECTED_SEQUENCE/MANY_AT_EACH_NODE
+                INTEREST/DEEP_SUBJECTS/PULL_CONSUMERS/DEEP_UNMATCHED/PUBLISH/ONE_AT_FOLLOWER
+                SOURCED/FEW/NONE/ALL/PUBLISH/ONE_AT_LEADER
+                LIMITS/FEW/SUBSCRIPTIONS/ALL/PUBLISH/ONE_AT_FOLLOWER
                 """;
         return System.getProperty("attack", known).replace(',', '\n').lines().map(Attack::parse);
     }

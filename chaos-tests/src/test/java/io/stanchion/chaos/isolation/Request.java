@@ -65,7 +65,8 @@ enum Request {
 
     /** The subjects of all these streams differ only at their ends, so that each check for overlap reads them whole. */
     private static String recreateStream(String name, Attack.Filters filters) {
-        String subjects = array(1000, i -> "'s." + filters.get(i).replace('>', '*') + "." + name + "-" + i + "'");
+        String subjects =
+                array(filters.count, i -> "'s." + filters.get(i).replace('>', '*') + "." + name + "-" + i + "'");
         return api("STREAM.DELETE." + name, "")
                 + api("STREAM.CREATE." + name, "{'name':'" + name + "','subjects':" + subjects + "}");
     }
