@@ -75,6 +75,8 @@ class StuckPeerIT {
             }
             int sent = messages;
             awaitThat(() -> received.count() == sent);
+            // This thread cannot be paused like a client, so it waits for the receipts itself.
+            awaitThat(() -> a.mesh.statuses(addressOfB).pendingBytes() == 0);
             awaitThat(() -> a.mesh.queuedBytes() < QUEUED_BYTES_MAX * 3 / 4); // a full queue stays until the reset
         }
 
