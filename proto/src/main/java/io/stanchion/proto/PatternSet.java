@@ -2,6 +2,7 @@ package io.stanchion.proto;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,22 @@ public final class PatternSet {
 
         /** The pattern without further tokens; empty if there is none. */
         private String text = "";
+
+        private boolean isSorted;
+
+        void addLonger(Pattern pattern) {
+            longer.add(pattern);
+            isSorted = false;
+        }
+
+        /** The order decides whether an overlap is found before the steps are used up. */
+        List<Pattern> sortedLonger() {
+            if (!isSorted) {
+                longer.sort(Comparator.comparing(pattern -> pattern.text));
+                isSorted = true;
+            }
+            return longer;
+        }
 
         String textAfter(String token) {
             Node child = children.get(token);
@@ -83,7 +100,7 @@ public final class PatternSet {
         }
         if (node.text.isEmpty()) {
             node.text = pattern.text;
-            path.forEach(before -> before.longer.add(pattern));
+            path.forEach(before -> before.addLonger(pattern));
         }
     }
 
@@ -127,7 +144,7 @@ public final class PatternSet {
         String token = other.text.substring(start, dot < 0 ? other.text.length() : dot);
         steps += token.length();
         if (token.equals("*") || token.equals(">")) {
-            return compareAll(node.longer, other);
+            return compareAll(node.sortedLonger(), other);
         }
         String found = node.textAfter(">");
         for (int i = 0; i < 2 && found.isEmpty(); i++) {
@@ -142,7 +159,9 @@ public final class PatternSet {
     private String compareAll(List<Pattern> patterns, Pattern other) {
         int[] tokens = other.tokens();
         for (Pattern own : patterns) {
-            if (overlap(own.tokens(), tokens)) {
+            if (isExhausted()) {
+                break;
+            } else if (overlap(own.tokens(), tokens)) {
                 return own.text;
             }
             steps += own.bytes + other.bytes;

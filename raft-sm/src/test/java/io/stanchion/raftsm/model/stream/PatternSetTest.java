@@ -48,4 +48,16 @@ class PatternSetTest {
         assertThat(set.overlapsAny(many(i -> "*." + "x".repeat(100) + i))).isFalse();
         assertThat(set.isExhausted()).isTrue();
     }
+
+    @Test
+    void shouldCompareInAlphabeticalOrderUntilTheStepsAreUsedUp() {
+        PatternSet set = PatternSet.of(List.of("z.*", "y.*"));
+        for (int i = 0; i < 10_000; i++) {
+            set.add("a" + i);
+        }
+
+        assertThat(set.findOverlap("*.x")).isEqualTo("y.*");
+        assertThat(set.findOverlap("*." + "x".repeat(4_000))).isEmpty();
+        assertThat(set.isExhausted()).isTrue();
+    }
 }
