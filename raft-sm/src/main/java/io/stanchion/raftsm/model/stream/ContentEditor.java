@@ -49,7 +49,15 @@ final class ContentEditor {
     /** Of the messages that are appended. */
     private long timestampNanos;
 
-    private record Removal(RunDirectory run, BitSet offsets) {}
+    private static final class Removal {
+        private final RunDirectory run;
+        private final BitSet offsets = new BitSet();
+        private boolean isRewriteCharged;
+
+        private Removal(RunDirectory run) {
+            this.run = run;
+        }
+    }
 
     /** Collects the records of a run. Usually they are one slice of the command. */
     private static final class OpenRun {
@@ -188,9 +196,6 @@ final class ContentEditor {
     /** Removes a stored message of this run. */
     void remove(RunDirectory run, long sequence) {
         work.spend(Work.MESSAGE);
-        if (sequence != content.first) {
-            work.spendOnStored(run.sizeAt(sequence)); // trimming rewrites nothing
-        }
         SubjectRow subject = Objects.requireNonNull(subject(run.subjectAt(sequence)));
         content.messages--;
         content.bytes -= run.sizeAt(sequence);
@@ -237,8 +242,11 @@ final class ContentEditor {
     private Removal removalOf(RunDirectory run) {
         Removal removal = lastRemoval;
         if (removal == null || removal.run != run) {
+            if (removal != null) {
+                chargeRewrite(removal); // early, so that a purge stops in time
+            }
             work.spend(Work.ROW);
-            removal = removals.computeIfAbsent(run.first(), first -> new Removal(run, new BitSet()));
+            removal = removals.computeIfAbsent(run.first(), first -> new Removal(run));
             lastRemoval = removal;
         }
         return removal;
@@ -326,6 +334,7 @@ final class ContentEditor {
         List<MessageSet> removed = new ArrayList<>(removals.size());
         for (Removal removal : removals.values()) {
             removed.add(removal.run.messages(removal.offsets));
+            chargeRewrite(removal);
             freeSpace(removal.run);
         }
         List<MessageSet> appended = List.copyOf(stored);
@@ -333,6 +342,15 @@ final class ContentEditor {
         removals.clear();
         lastRemoval = null;
         report(false, appended, removed);
+    }
+
+    /** Spends work on the bytes that {@link #freeSpace} makes the store write again. An empty run has none. */
+    private void chargeRewrite(Removal removal) {
+        RunDirectory run = removal.run;
+        if (!removal.isRewriteCharged && run.first() > content.first && run.isShrinkDue()) {
+            removal.isRewriteCharged = true;
+            work.spendOnStored(run.bytes());
+        }
     }
 
     /** Trimming the channel frees the runs before the first message, and soon the run of that message, too. */

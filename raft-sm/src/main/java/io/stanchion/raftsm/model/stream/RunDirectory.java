@@ -245,10 +245,19 @@ final class RunDirectory extends IndexRow {
      */
     @Nullable
     BitSet tryShrink() {
-        if (!isEmpty() && (2 * bytes > writtenBytes || writtenBytes - bytes < REWRITE_BYTES_MIN)) {
+        if (!isShrinkDue()) {
             return null;
         }
         writtenBytes = bytes;
         return (BitSet) stored.clone();
+    }
+
+    /** The size of the messages that are still stored. */
+    long bytes() {
+        return bytes;
+    }
+
+    boolean isShrinkDue() {
+        return isEmpty() || (2 * bytes <= writtenBytes && writtenBytes - bytes >= REWRITE_BYTES_MIN);
     }
 }

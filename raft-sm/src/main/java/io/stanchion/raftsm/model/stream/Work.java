@@ -26,7 +26,7 @@ public final class Work {
     /** Each filter costs this many bytes besides those of the subject. */
     private static final int FILTER_BYTES = 16;
 
-    /** Reading a subject from the index, or rewriting a run without a message, costs as much as looking at a message for this many bytes. */
+    /** Reading a subject from the index, or rewriting a run, costs as much as looking at a message for this many bytes. */
     private static final int STORED_BYTES_PER_MESSAGE = 64;
 
     private static final long ENTRY_ROWS = 2_000;
@@ -100,7 +100,7 @@ public final class Work {
         hasRunOut |= left <= 0;
     }
 
-    void spendOnStored(int bytes) {
+    void spendOnStored(long bytes) {
         spend(isShare ? bytes / STORED_BYTES_PER_MESSAGE : 0);
     }
 

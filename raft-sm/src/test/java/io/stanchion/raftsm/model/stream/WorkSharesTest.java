@@ -118,9 +118,24 @@ class WorkSharesTest {
 
     @Test
     void shouldCountTheBytesThatAPurgeMakesTheStoreRewrite() throws IOException {
-        publish(EVE, 100, i -> i == 0 ? "s.keep" : "s.a.b", "x".repeat(100_000));
+        for (int run = 0; run < 100; run++) {
+            publish(EVE, 2, i -> i == 0 ? "s.k.b" : "s.a.b", "x".repeat(100_000));
+        }
 
         assertThat(apply(in(EVE, purge("s.a.*"))).getPurged()).isBetween(70L, 90L);
+    }
+
+    @Test
+    void shouldNotCountTheBytesOfRunsThatAreRemovedWhole() throws IOException {
+        publish(EVE, 1, i -> "s.keep", "");
+        for (int run = 0; run < 20; run++) {
+            publish(EVE, 5, i -> "s.a.b", "x".repeat(100_000));
+        }
+
+        assertThat(apply(in(EVE, purge("s.a.*")), in(EVE, expectNoneOf("s.b.*")))
+                        .getExceptionsList())
+                .isEmpty();
+        assertThat(messagesOf(EVE)).isEqualTo(2);
     }
 
     @Test
