@@ -27,7 +27,7 @@ final class ReadQueue implements AutoCloseable {
     private final BiConsumer<ReceivedCall, BooleanSupplier> reader;
     private final ThreadFactory threads = new DefaultThreadFactory("leader-read", true);
     private final FairExecutor shortReads = new FairExecutor(threads, new Slots(4, 3, 2));
-    private final FairExecutor longReads = new FairExecutor(threads, new Slots(4, 2, 1));
+    private final FairExecutor longReads = new FairExecutor(threads, new Slots(6, 4, 2));
     private final AtomicBoolean isPolling = new AtomicBoolean();
 
     private volatile boolean isClosed;

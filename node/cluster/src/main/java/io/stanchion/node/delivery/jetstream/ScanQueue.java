@@ -22,7 +22,7 @@ final class ScanQueue {
     static final long TURN_NANOS = 25_000_000;
 
     private static final Slots SHORT_SCANS = new Slots(4, 3, 3);
-    private static final Slots LONG_SCANS = new Slots(4, 2, 2);
+    private static final Slots LONG_SCANS = new Slots(6, 4, 3);
 
     static final int THREADS = SHORT_SCANS.total() + LONG_SCANS.total();
 

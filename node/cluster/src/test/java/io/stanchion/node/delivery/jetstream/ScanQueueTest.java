@@ -68,4 +68,11 @@ class ScanQueueTest {
 
         assertThat(finished).containsExactly(1, 2, 4);
     }
+
+    @Test
+    void shouldRunFourLongScansOfOneAccountAtATime() {
+        IntStream.range(0, 20).forEach(member -> addLong("A", member));
+
+        assertThat(running).hasSize(4);
+    }
 }
