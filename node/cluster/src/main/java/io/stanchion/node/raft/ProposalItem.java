@@ -12,6 +12,7 @@ import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.stream.StreamCommand;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -200,6 +201,18 @@ sealed interface ProposalItem {
                 case DELETE_CONSUMER -> proto.getDeleteConsumer().getAccount();
                 case CHUNK -> channel.equals(ReplicatedLog.NO_CHANNEL) ? null : QualifiedName.accountOf(channel);
                 default -> null;
+            };
+        }
+
+        /** The stream whose later messages must not pass this command; empty if there is none. Copies and further steps of a purge have none. */
+        String orderedStream() {
+            StreamCommand stream = proto.getStream();
+            return switch (proto.getCommandCase()) {
+                case STREAM -> stream.hasPublish() || stream.getPurge().hasResume() ? "" : stream.getName();
+                case PUT_CONSUMER -> proto.getPutConsumer().getStream();
+                case DELETE_CONSUMER ->
+                    isClientRequest() ? proto.getDeleteConsumer().getStream() : "";
+                default -> "";
             };
         }
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.gateway.service.StreamPublication;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * purge does not hold up the publishers of its own account. The shares take turns by bytes (deficit round-robin), and a share is passed over while
  * its {@link ApplyWindow} is full. Within a share, the clients take turns, see {@link ClientFlows}. The server's own commands precede all
  * shares: they are few, and deliveries depend on them.
+ *
+ * <p>A share also waits while its next message would pass an earlier command for the same stream. Otherwise a purge could delete a message that was
+ * published after it.
  */
 final class ProposalQueue {
     /** Items that can wait are sent after this time at the latest. Most of them travel earlier, with the next publish. */
@@ -52,6 +56,9 @@ final class ProposalQueue {
         private ClientFlows flows = new ClientFlows(hashFactor);
         private long creditBytes = QUANTUM_BYTES;
         private long memoryBytes;
+
+        /** The queued commands by their {@link ProposalItem.Command#orderedStream stream}, oldest first. */
+        private final Map<String, Deque<ProposalItem>> commandsByStream = new HashMap<>();
 
         Share(String account) {
             this.account = account;
@@ -137,7 +144,7 @@ final class ProposalQueue {
         while (passed < turns.size()) {
             peeked = turns.element();
             ProposalItem item = peeked.window.isFull() ? null : next.apply(peeked.flows);
-            if (item == null) {
+            if (item == null || isBehindCommand(peeked.account, item)) {
                 passed++;
             } else if (peeked.creditBytes > 0) {
                 return item;
@@ -148,6 +155,19 @@ final class ProposalQueue {
             turns.add(turns.remove());
         }
         return null;
+    }
+
+    private boolean isBehindCommand(String account, ProposalItem item) {
+        Share share = jetStreamShares.get(account);
+        if (share != null
+                && !share.commandsByStream.isEmpty()
+                && item instanceof ProposalItem.Publish publish
+                && publish.publication() instanceof StreamPublication message) {
+            Deque<ProposalItem> commands =
+                    share.commandsByStream.get(message.command().getName());
+            return commands != null && commands.element().queuedNanos() - item.queuedNanos() <= 0;
+        }
+        return false;
     }
 
     /** As {@link #peek()}, but passes over the clients whose next item is large. */
@@ -188,6 +208,12 @@ final class ProposalQueue {
         if (!item.canWait()) {
             urgent.decrementAndGet();
         }
+        if (item instanceof ProposalItem.Command command) {
+            share.commandsByStream.computeIfPresent(command.orderedStream(), (stream, commands) -> {
+                commands.remove();
+                return commands.isEmpty() ? null : commands;
+            });
+        }
         share.memoryBytes -= item.parkedBytes() + LogSettings.ITEM_BYTES;
         if (share.flows.isEmpty()) {
             turns.remove(share);
@@ -203,6 +229,12 @@ final class ProposalQueue {
                 turns.add(share);
             }
             share.flows.add(item);
+            if (item instanceof ProposalItem.Command command
+                    && !command.orderedStream().isEmpty()) {
+                share.commandsByStream
+                        .computeIfAbsent(command.orderedStream(), first -> new ArrayDeque<>())
+                        .add(item);
+            }
             share.memoryBytes += item.parkedBytes() + LogSettings.ITEM_BYTES;
         }
     }

@@ -44,6 +44,10 @@ class ProposalQueueTest {
     }
 
     private List<ProposalItem> takeAll() {
+        return takeAll(queue);
+    }
+
+    static List<ProposalItem> takeAll(ProposalQueue queue) {
         List<ProposalItem> taken = new ArrayList<>();
         for (ProposalItem next = queue.peek(); next != null; next = queue.peek()) {
             queue.remove(NOW);

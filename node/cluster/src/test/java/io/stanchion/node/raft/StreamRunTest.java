@@ -15,6 +15,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.proto.stream.UnstoredRecords;
@@ -167,5 +168,25 @@ class StreamRunTest {
 
         assertThat(answers)
                 .containsExactly("a 10", "b duplicate of 3", "c 11", "d WRONG_STREAM", "e WRONG_STREAM", "f 12");
+    }
+
+    @Test
+    void shouldKeepAMessageBehindAThrottledPurgeOfItsStream() {
+        ProposalQueue queue = new ProposalQueue();
+        CommandProto.Builder command = CommandProto.newBuilder();
+        command.getStreamBuilder().setAccount("A").setName("S").setPurge(PurgeProto.getDefaultInstance());
+        ProposalItem purge = new ProposalItem.Command("", command.build(), false, 1, reply -> {});
+        ApplyWindow.Charges inFlight = new ApplyWindow.Charges();
+        for (queue.add(purge); queue.peek() != null; queue.add(purge)) {
+            inFlight.add(queue.remove(1), purge, 1);
+        }
+        ProposalItem earlier = new ProposalItem.Publish(new Published("S", "a"), 0);
+        ProposalItem elsewhere = new ProposalItem.Publish(new Published("T", "b"), 2);
+        ProposalItem later = new ProposalItem.Publish(new Published("S", "c"), 2);
+        List.of(earlier, elsewhere, later).forEach(queue::add);
+
+        assertThat(ProposalQueueTest.takeAll(queue)).containsExactly(earlier, elsewhere);
+        inFlight.release(List.of());
+        assertThat(ProposalQueueTest.takeAll(queue)).containsExactly(purge, later);
     }
 }
