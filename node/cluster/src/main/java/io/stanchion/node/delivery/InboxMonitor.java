@@ -134,7 +134,8 @@ final class InboxMonitor {
         inboxes.forEach((subscription, inboxState) -> {
             if (!inboxState.isPollQueued) {
                 inboxState.isPollQueued = true;
-                turns.add(inboxState.account, () -> poll(subscription, inboxState, listener));
+                // The monitor is a user of its own, so that acks and pulls do not wait behind thousands of checks.
+                turns.add(inboxState.account, this, () -> poll(subscription, inboxState, listener));
             }
         });
     }
@@ -153,6 +154,17 @@ final class InboxMonitor {
             inboxState.presentNanos = present == null ? inboxState.presentNanos : clocks.logNanos();
             return;
         }
+        inboxState.isPollQueued = true;
+        turns.add(inboxState.account, () -> onMoved(subscription, inboxState, listener));
+    }
+
+    /** Runs after the acks that were received before, so that their messages are not redelivered. */
+    private void onMoved(long subscription, InboxState inboxState, Listener listener) {
+        inboxState.isPollQueued = false;
+        if (inboxes.get(subscription) != inboxState) {
+            return;
+        }
+        Object present = inboxState.poll();
         inboxState.destination = present;
         if (present != null) {
             if (inboxState.sent) {

@@ -15,6 +15,7 @@ import io.stanchion.raftsm.effect.Effect.MemberChanged;
 import io.stanchion.raftsm.effect.Effect.MessagesChanged;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +99,19 @@ class AccountTurnsTest {
 
         assertThat(positions.get(0)).isBetween(1L, 100L);
         assertThat(ofCrowd).hasSize(1_000);
+    }
+
+    @Test
+    void shouldNotLetARequestWaitBehindTheChecksOfAllInboxesOfItsAccount() {
+        leader.perform(LeaderFixture.stored(1));
+        leader.idle(100 * LeaderFixture.MILLI);
+        leader.term.runOnce();
+        AtomicBoolean hasRun = new AtomicBoolean();
+
+        leader.term.deliveries().inTurn("", () -> hasRun.set(true));
+        leader.term.runOnce();
+
+        assertThat(hasRun).isTrue();
     }
 
     private void commitReports(int iterations) {
