@@ -149,6 +149,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                         runner.largeMemory(),
                         clocks,
                         mailbox,
+                        tasks,
                         mayDeliver,
                         command -> proposer.propose(command, reply -> {})));
     }

@@ -89,9 +89,18 @@ public final class JetStreamDeliveries implements JetStreamSink {
     /** A due timer, or else a turn. */
     private record Step(long member, boolean isTimer) {}
 
+    /** Waits behind the acks and pulls that its account has sent in time. Equal ones merge. */
+    private record DueTimer(JetStreamDeliveries deliveries, long member) implements Runnable {
+        @Override
+        public void run() {
+            deliveries.add(new Step(member, true));
+        }
+    }
+
     /**
      * The parts of a term that JetStream shares with NATS Streaming.
      *
+     * @param tasks where the requests of clients wait for their turn
      * @param propose does not report the outcome
      */
     public record Leader(
@@ -100,6 +109,7 @@ public final class JetStreamDeliveries implements JetStreamSink {
             LargeMessageMemory largeMemory,
             Clocks clocks,
             Mailbox mailbox,
+            Turns<Runnable> tasks,
             BooleanSupplier mayDeliver,
             Consumer<CommandProto> propose) {}
 
@@ -130,7 +140,10 @@ public final class JetStreamDeliveries implements JetStreamSink {
     public boolean runOnce() {
         long now = leader.clocks.logNanos();
         for (Long member = timers.pollDue(now); member != null; member = timers.pollDue(now)) {
-            add(new Step(member, true));
+            Owner owner = consumers.ownerOf(member);
+            if (owner != null) {
+                leader.tasks.add(owner.account(), new DueTimer(this, member));
+            }
         }
         flush();
         iteration++;
