@@ -12,6 +12,7 @@ import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.stream.CopyStep;
 import io.stanchion.raftsm.store.stream.StreamEntry;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,9 @@ final class StreamCopier implements AutoCloseable {
 
     /** The steps in the log. They limit the memory, and an account whose steps are throttled cannot take all. */
     private static final Slots OPEN_STEPS = new Slots(16, 8, 8);
+
+    /** The chunks of large messages in one round trip. The active streams divide them, and each gets at least one. */
+    private static final int OPEN_CHUNKS = 8;
 
     private static final long RETRY_MILLIS_MIN = 50;
     private static final long RETRY_MILLIS_MAX = 5_000;
@@ -84,7 +89,7 @@ final class StreamCopier implements AutoCloseable {
         }
     }
 
-    /** One attempt to copy messages to a stream. It has one command at a time in the log, and the thread never waits for a reply. */
+    /** One attempt to copy messages to a stream. It has one command or a few chunks in the log, and the thread never waits for a reply. */
     private final class Step {
         private final String account;
         private final long id;
@@ -152,23 +157,33 @@ final class StreamCopier implements AutoCloseable {
                 propose(command.setUpload(upload.toProto()).build(), () -> continueIn(0));
                 return;
             }
-            long number = offset / Upload.CHUNK_BYTES + 1L;
-            List<ByteString> found = new ArrayList<>(1);
-            parts.machine()
-                    .messages()
-                    .read(large.dataId(), number, number, (sequence, timestampNanos, chunk) -> found.add(chunk));
-            if (found.isEmpty()) {
-                retry(); // the message was deleted meanwhile
-            } else {
-                propose(
-                        upload.chunk(offset, found.get(0)),
-                        () -> upload(large, upload, offset + Upload.CHUNK_BYTES, command));
+            int chunks = Math.max(1, OPEN_CHUNKS / active.size());
+            int end = (int) Math.min(upload.bytes(), offset + (long) chunks * Upload.CHUNK_BYTES);
+            for (int next = offset; next < end; next += Upload.CHUNK_BYTES) {
+                long number = next / Upload.CHUNK_BYTES + 1L;
+                List<ByteString> found = new ArrayList<>(1);
+                parts.machine()
+                        .messages()
+                        .read(large.dataId(), number, number, (sequence, timestampNanos, chunk) -> found.add(chunk));
+                if (found.isEmpty()) {
+                    retry(); // the message was deleted meanwhile
+                    return;
+                }
+                CommandProto proposal = upload.chunk(next, found.get(0));
+                if (end - next > Upload.CHUNK_BYTES) {
+                    append(proposal, reply -> {}); // if a chunk is missing, the log refuses the message
+                } else {
+                    propose(proposal, () -> upload(large, upload, end, command));
+                }
             }
         }
 
+        private void append(CommandProto command, Consumer<ReplyProto> onReply) {
+            parts.log().append(new QualifiedName(account, ReplicatedLog.NO_CHANNEL).toString(), command, onReply);
+        }
+
         private void propose(CommandProto command, Runnable onApplied) {
-            String channel = new QualifiedName(account, ReplicatedLog.NO_CHANNEL).toString();
-            parts.log().append(channel, command, reply -> {
+            append(command, reply -> {
                 boolean hasFailed = reply.hasRefusal() || reply.getStream().hasError();
                 thread.execute(() -> attempt(hasFailed ? this::retry : onApplied));
             });
