@@ -4,6 +4,7 @@ import io.stanchion.node.cluster.membership.Membership;
 import io.stanchion.node.raft.guard.LogReports;
 import io.stanchion.node.raft.guard.LostCommitsException;
 import io.stanchion.node.storage.DataDirectory;
+import io.stanchion.proto.peer.LogReport;
 import io.stanchion.raftsm.ratis.RoleListener;
 import io.stanchion.raftsm.store.CheckpointSource;
 import io.stanchion.raftsm.store.LogPosition;
@@ -16,14 +17,20 @@ public record GuardedCheckpoints(
         implements CheckpointSource {
     @Override
     public LogPosition pull(String nodeId, long atLeastIndex, Path target) throws IOException {
+        LogReport leader = peers.peerState(nodeId, data.directoryId()).getLog();
         try {
-            LogReports.requireCommitted(
-                    data.marks().committed(),
-                    peers.peerState(nodeId, data.directoryId()).getLog());
+            LogReports.requireCommitted(data.marks().committed(), leader);
         } catch (LostCommitsException loss) {
             listener.onCorruption(String.valueOf(loss.getMessage()), loss);
             throw new IOException(loss);
         }
-        return source.pull(nodeId, atLeastIndex, target);
+        LogPosition pulled = source.pull(nodeId, atLeastIndex, target);
+        // If this node leads later, others make the same check against it.
+        data.marks()
+                .adoptTermStarts(leader.getTermStartsList().stream()
+                        .map(LogReports::positionOf)
+                        .filter(start -> !pulled.isBefore(start))
+                        .toList());
+        return pulled;
     }
 }

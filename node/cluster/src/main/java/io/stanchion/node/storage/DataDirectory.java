@@ -337,6 +337,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     public void markForQuarantine(String reason) throws DataDirectoryException {
         changeQuarantineMark(() -> quarantine.mark(reason, Instant.now()));
         passComparison();
+        storedLog.clearForcedVote();
     }
 
     /** Records that the cluster has lost committed entries. The alarm lasts until an operator ends it. */

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,7 @@ public final class LogMarks implements AutoCloseable {
     private final Path root;
     private final String bootId;
     private final boolean wasRunning;
+    private final Runnable onDoubtEnded;
     private final ScheduledExecutorService syncs = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "log-marks");
         thread.setDaemon(true);
@@ -50,10 +53,11 @@ public final class LogMarks implements AutoCloseable {
     private @Nullable LogMarksFile file;
 
     /** @param isStored false for a new log, and for the log of an earlier version */
-    LogMarks(Path root, String bootId, boolean isStored) {
+    LogMarks(Path root, String bootId, boolean isStored, Runnable onDoubtEnded) {
         LogMarksFile.Content found = isStored ? LogMarksFile.read(root, bootId) : LogMarksFile.Content.empty("");
         this.root = root;
         this.bootId = bootId;
+        this.onDoubtEnded = onDoubtEnded;
         this.wasRunning = isStored && !found.isClosed();
         this.confirmed = found.confirmed();
         this.committed = found.committed();
@@ -77,8 +81,7 @@ public final class LogMarks implements AutoCloseable {
         confirmed = -1;
         committed = LogPosition.NONE;
         termStarts = List.of();
-        voteFloor = LogPosition.NONE;
-        doubt = "";
+        endDoubt();
     }
 
     synchronized void putInDoubt(String reason) {
@@ -123,7 +126,14 @@ public final class LogMarks implements AutoCloseable {
 
     private void endDoubtAt(LogPosition reached) {
         if (!reached.isBefore(voteFloor)) {
-            voteFloor = LogPosition.NONE;
+            endDoubt();
+        }
+    }
+
+    private void endDoubt() {
+        voteFloor = LogPosition.NONE;
+        if (!doubt.isEmpty()) {
+            onDoubtEnded.run();
             doubt = "";
         }
     }
@@ -165,9 +175,7 @@ public final class LogMarks implements AutoCloseable {
             return;
         }
         if (entry.term() > committed.term()) {
-            int dropped = termStarts.size() < LogMarksFile.TERM_STARTS_MAX ? 0 : 1;
-            termStarts = Stream.concat(termStarts.stream().skip(dropped), Stream.of(entry))
-                    .toList();
+            mergeTermStarts(List.of(entry));
         }
         committed = entry;
         confirmed = Math.max(confirmed, entry.index());
@@ -177,6 +185,22 @@ public final class LogMarks implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + root.resolve(LogMarksFile.NAME), e);
         }
+    }
+
+    /** Records where the terms within a checkpoint began. This node never applies those entries. Waits for the disk. */
+    public synchronized void adoptTermStarts(List<LogPosition> starts) throws IOException {
+        mergeTermStarts(starts);
+        writeDurably();
+    }
+
+    private void mergeTermStarts(List<LogPosition> starts) {
+        Map<Long, LogPosition> byTerm = new TreeMap<>();
+        Stream.concat(termStarts.stream(), starts.stream())
+                .sorted()
+                .forEachOrdered(start -> byTerm.putIfAbsent(start.term(), start));
+        termStarts = byTerm.values().stream()
+                .skip(Math.max(0, byTerm.size() - LogMarksFile.TERM_STARTS_MAX))
+                .toList();
     }
 
     private LogMarksFile.Content content() {

@@ -96,7 +96,8 @@ final class LogMarksFile implements AutoCloseable {
 
         String doubt = "";
         if (!isOriginal) {
-            doubt = "its files were copied, or have got another owner or mode";
+            doubt = "its files were copied, or their owner, mode or SELinux label was set"
+                    + " (on Kubernetes, set fsGroupChangePolicy: OnRootMismatch)";
         } else if (!isClosed && !isSameBoot) {
             doubt = "its machine may have lost power";
         } else if (wasInDoubt) {

@@ -6,6 +6,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.RaftIds;
 import io.stanchion.raftsm.store.Store;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -41,7 +42,7 @@ public final class StoredLog {
         this.raft = DataDirectory.logIn(root);
         this.identity = identity;
         this.marks =
-                new LogMarks(root, BOOT_ID, identity.present().incarnations().hasMarks());
+                new LogMarks(root, BOOT_ID, identity.present().incarnations().hasMarks(), this::clearForcedVote);
     }
 
     static boolean isOwn(String name) {
@@ -155,9 +156,16 @@ public final class StoredLog {
         return Files.exists(root.resolve(FORCE_VOTE));
     }
 
-    /** The decision of the operator holds for one start. */
-    public void clearForcedVote() throws IOException {
-        Files.deleteIfExists(root.resolve(FORCE_VOTE));
+    /** The decision of the operator holds for one start, and only for the log and the doubt that it was about. Any thread. */
+    public void clearForcedVote() {
+        Path file = root.resolve(FORCE_VOTE);
+        try {
+            if (Files.deleteIfExists(file)) {
+                FileOperations.syncName(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + file, e);
+        }
     }
 
     /** Makes what the other nodes remember about this log obsolete, because an operator accepts the log as it is. */

@@ -1,6 +1,7 @@
 package io.stanchion.node.cluster;
 
 import io.stanchion.node.cluster.membership.Membership;
+import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.Watermark;
@@ -11,6 +12,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -41,6 +43,9 @@ public final class FakePeers implements Membership.Peers {
         public String leader = "";
         public List<String> members = List.of();
         public boolean isCommitted = true;
+
+        /** Empty for an earlier version. */
+        public Optional<LogReport> log = Optional.empty();
         /** Of the names in the Raft group. */
         public String ending = "";
 
@@ -95,8 +100,9 @@ public final class FakePeers implements Membership.Peers {
     }
 
     private static PeerStateReply.Builder group(Node node) {
-        return PeerStateReply.newBuilder()
-                .setLeader(node.leader)
+        PeerStateReply.Builder reply = PeerStateReply.newBuilder();
+        node.log.ifPresent(reply::setLog);
+        return reply.setLeader(node.leader)
                 .setCommitted(node.isCommitted)
                 .addAllMembers(node.members.stream()
                         .map(id -> Member.newBuilder()

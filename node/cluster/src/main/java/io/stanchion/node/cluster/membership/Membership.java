@@ -321,16 +321,17 @@ public final class Membership {
 
     /**
      * Only members report their progress. If another node remembers a report of this directory, the directory was a member's and this is an
-     * older copy of it. The others may have forgotten, so a directory in doubt also needs the word of a leader.
+     * older copy of it. The others may have forgotten, so a directory in doubt needs a further check.
      */
     private void waitToBeAdded() throws IOException, InterruptedException {
         if (rollbackDetector.peersHaveWatermark()
-                || (!data.marks().doubt().isEmpty() && peerProbe.isListedByLeader(this::waitFor))) {
+                || (!data.marks().doubt().isEmpty() && rollbackDetector.mustRejoinInDoubt(peerProbe, this::waitFor))) {
             log.warn("this data directory predates this node's membership; the node must rejoin the cluster");
             beginAnew();
         } else if (autoJoin == null) { // discovery finds a node at a new address under its old peer ID
             data.join(self.toString());
         }
+        data.log().clearForcedVote();
     }
 
     /** Leaves the group before the log is deleted, because an earlier attempt to rejoin may already have made this node a voter. */

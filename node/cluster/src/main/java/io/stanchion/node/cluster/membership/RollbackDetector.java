@@ -7,6 +7,7 @@ import io.stanchion.node.storage.LogCheck;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.Watermark;
+import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
 import java.util.List;
@@ -147,6 +148,28 @@ final class RollbackDetector {
         data.log().clearForcedVote();
         waitFor.accept("");
         return true;
+    }
+
+    /**
+     * A joining node that has received the log may be a voter already, even before it has applied that change. An election may need its
+     * vote, so it cannot wait for a leader. It compares its log as a member does.
+     */
+    boolean mustRejoinInDoubt(PeerProbe peerProbe, Consumer<String> waitFor) throws IOException, InterruptedException {
+        List<GroupMember> applied = data.members();
+        if (applied.isEmpty()) {
+            return peerProbe.isListedByLeader(waitFor);
+        }
+        if (applied.stream().noneMatch(member -> member.raftId().equals(data.raftId()))) {
+            PeerStateReply leaders = peerProbe.askLeader();
+            if (leaders != null && leaders.getCommitted()) {
+                return peerProbe.listsThisPeer(leaders);
+            }
+        }
+        Set<String> known = new TreeSet<>(others.all());
+        known.add(data.nodeId());
+        // If a leader does not list this node, it goes on waiting to be added.
+        compare(data.log().inspect(), known, waitFor);
+        return false;
     }
 
     private boolean isInDoubt() {

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 record VoteFloor(LogPosition position, long term, String obstacle) {
     private static final long TERM_GAP = 1_000;
+    private static final String EARLIER_VERSION = " about its log (its version cannot report that; upgrade that node)";
 
     /**
      * @param ownEnd the last entry of this node
@@ -42,7 +43,7 @@ record VoteFloor(LogPosition position, long term, String obstacle) {
             switch (report.getState()) {
                 case LEADING, USABLE -> best = best.max(end);
                 case UNUSABLE -> committed = committed.max(end);
-                default -> absent.add(voter);
+                default -> absent.add(answer == null || answer.hasLog() ? voter : voter + EARLIER_VERSION);
             }
         }
         if (!absent.isEmpty()) {

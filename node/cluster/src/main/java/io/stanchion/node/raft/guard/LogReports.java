@@ -20,10 +20,11 @@ public final class LogReports {
     /** The report of a node whose Raft server has not started yet. */
     public static LogReport beforeStart(DataDirectory data) throws IOException {
         Optional<LogCheck.LogRange> range = data.log().atStart();
-        if (data.stage() == DataDirectory.Stage.JOINING
-                || data.stage() == DataDirectory.Stage.REJOINING
+        if (data.stage() == DataDirectory.Stage.REJOINING
                 || !data.quarantineReason().isEmpty()
                 || !data.hasLog()
+                || (data.stage() == DataDirectory.Stage.JOINING
+                        && data.members().isEmpty())
                 || range.filter(LogCheck.LogRange::isNothing).isPresent()) {
             return of(LogReport.State.UNUSABLE, data.marks().committed().term(), LogPosition.NONE, data.marks());
         }
