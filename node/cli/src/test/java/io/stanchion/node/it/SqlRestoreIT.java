@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -96,6 +98,27 @@ class SqlRestoreIT {
             assertThatThrownBy(node::start).hasMessageContaining("lacks message 2");
             assertThat(keptCaches()).hasSize(1);
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX) // elsewhere no cache is reused
+    void shouldKeepACacheWithoutAPositionOnlyOnceAndOnlyIfItCannotBeReused() throws Exception {
+        startStore(Dialect.POSTGRES);
+        restartWithout("position");
+        assertThat(keptCaches()).isEmpty();
+
+        restartWithout("position", "stamp");
+        restartWithout("stamp");
+
+        assertThat(keptCaches()).hasSize(1);
+    }
+
+    private void restartWithout(String... cacheFiles) throws IOException {
+        node.stopAbruptly();
+        for (String file : cacheFiles) {
+            Files.deleteIfExists(node.data().resolve("sql-cache").resolve(file));
+        }
+        startIn(node.data());
     }
 
     @Test

@@ -184,7 +184,8 @@ public final class SqlStore implements StoreLock {
             isReusable = found.isPresent()
                     && found.get().checksum() == checksum
                     && cache.isCacheOf(found.get().origin());
-            loss = cache.hasData() ? possibleLoss(cache, tables, checksum) : "";
+            loss = cache.hasData() ? possibleLoss(cache, isReusable, tables, checksum) : "";
+            // Only JetStream deletes single messages, and an SQL store has none. So each gap is a loss.
             if (loss.isEmpty() && cache.hasData() && !isReusable && content.hasGaps(connection)) {
                 loss = "has gaps between its messages";
             }
@@ -214,11 +215,12 @@ public final class SqlStore implements StoreLock {
     }
 
     /** Why the database may lack something that was committed through this cache; empty if it has continued from the last such commit. */
-    private static String possibleLoss(CacheDirectory cache, MirrorTables tables, long checksum)
+    private static String possibleLoss(CacheDirectory cache, boolean isReusable, MirrorTables tables, long checksum)
             throws SQLException, IOException {
         Optional<Position> committed = cache.position();
         if (committed.isEmpty()) {
-            return "cannot be compared with the cache, whose last commit is unknown";
+            // Earlier builds recorded no position. Nothing is at risk if their cache stays in use.
+            return isReusable ? "" : "cannot be compared with the cache, whose last commit is unknown";
         } else if (tables.lockState()
                 .filter(state -> state.checksum() == checksum)
                 .isEmpty()) {
