@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.stanchion.node.cli.command.ClusterCommand;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,50 @@ class AutoConfigurationIT extends AutoConfigurationTestBase {
         a.start(FOUNDER + ", node_id: a", b, c);
         awaitCluster(a, b, c);
         awaitMessages(1, a, b, c);
+    }
+
+    @Test
+    void shouldStopANewClusterOfTwoWhenItMeetsAForgottenNode() throws Exception {
+        foundAgainWithoutC();
+
+        c.start("node_id: c", a, b);
+
+        await().until(() ->
+                a.failure.contains("is of a second cluster") && b.failure.contains("is of a second cluster"));
+    }
+
+    @Test
+    void shouldOnlyWarnOfAForgottenNodeLongAfterTheClusterWasFoundedAgain() throws Exception {
+        foundAgainWithoutC();
+        stopAll();
+        backdateCluster(1_600_000_000, a, b);
+        a.start("node_id: a", b);
+        b.start("node_id: b", a);
+        awaitCluster(a, b);
+
+        c.start("node_id: c", a, b);
+
+        await().until(() -> a.monitor().page("/healthz").toString(), page -> page.contains("another cluster"));
+        publish(a);
+        awaitCluster(a, b);
+    }
+
+    private void foundAgainWithoutC() throws Exception {
+        startThree("node_id: a", "node_id: b", "node_id: c");
+        stopAll();
+        backdateCluster(1_500_000_000, c);
+        a.loseDisk();
+        b.loseDisk();
+        a.start(FOUNDER + ", node_id: a");
+        b.start("node_id: b", a);
+        awaitCluster(a, b);
+    }
+
+    private static void backdateCluster(long epochSeconds, Node... stopped) throws Exception {
+        for (Node node : stopped) {
+            Path file = node.data().resolve("discovery");
+            Files.writeString(file, Files.readString(file).replaceFirst("group=\\d+", "group=" + epochSeconds));
+        }
     }
 
     @Test

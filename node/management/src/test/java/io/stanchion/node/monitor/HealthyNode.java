@@ -131,6 +131,11 @@ class HealthyNode implements NodeView {
     }
 
     @Override
+    public String secondCluster() {
+        return "";
+    }
+
+    @Override
     public String alarm() {
         return "";
     }

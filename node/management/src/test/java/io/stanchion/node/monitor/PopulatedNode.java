@@ -119,6 +119,11 @@ public final class PopulatedNode implements NodeView {
     }
 
     @Override
+    public String secondCluster() {
+        return "";
+    }
+
+    @Override
     public String alarm() {
         return "";
     }

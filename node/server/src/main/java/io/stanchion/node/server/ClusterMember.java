@@ -337,7 +337,8 @@ final class ClusterMember {
     /** What an operator must look at although this node serves clients; empty if there is nothing. */
     String warning() {
         String alarm = quarantine.alarm();
-        return alarm.isEmpty() ? comparison.status().disagreement() : alarm;
+        String ofData = alarm.isEmpty() ? comparison.status().disagreement() : alarm;
+        return ofData.isEmpty() ? discovery().warning() : ofData;
     }
 
     ReplicaComparison comparison() {

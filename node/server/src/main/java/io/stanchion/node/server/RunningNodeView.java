@@ -132,6 +132,11 @@ record RunningNodeView(
     }
 
     @Override
+    public String secondCluster() {
+        return member.discovery().warning();
+    }
+
+    @Override
     public String alarm() {
         return member.quarantine().alarm();
     }

@@ -98,6 +98,11 @@ record StandbyView(Activation activation, NatsServer server, AdminConfig admin, 
     }
 
     @Override
+    public String secondCluster() {
+        return "";
+    }
+
+    @Override
     public String alarm() {
         return "";
     }

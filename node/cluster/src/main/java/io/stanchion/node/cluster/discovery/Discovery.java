@@ -13,6 +13,7 @@ import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.NodeReport;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -56,6 +57,7 @@ public final class Discovery implements AutoCloseable {
     private final Hints<HostPort> reported = new Hints<>();
     private volatile @Nullable Announcements announcements;
     private volatile long searchNanos = System.nanoTime();
+    private volatile String warning = "";
     private long polls;
     private String foreignGroupId = "";
     private boolean isStopped;
@@ -381,23 +383,30 @@ public final class Discovery implements AutoCloseable {
 
     private synchronized void giveWayIfSecond() throws IOException {
         NodeReport own = report();
+        String conflict = "";
         for (NodeReport other : sightings.recent(System.nanoTime())) {
             if (isStopped || !SecondCluster.areApart(own, other)) {
                 continue;
             }
-            if (SecondCluster.givesWay(own, other)) {
+            conflict = Sightings.nameOf(other)
+                    + " belongs to another cluster with this ID, and the two are never merged; stop the nodes of the"
+                    + " cluster that is not wanted, and move their data directories away";
+            if (SecondCluster.givesWay(own, other, Instant.now())) {
                 isStopped = true;
                 hasGivenWay = true;
                 SecondCluster.mark(data.root(), other);
                 events.onRestart("another cluster has the same ID"); // the next start is refused
             } else if (!foreignGroupId.equals(other.getGroupId())) {
                 foreignGroupId = other.getGroupId();
-                log.warn(
-                        "{} belongs to another cluster with this ID, and the two are never merged; stop the nodes of the"
-                                + " cluster that is not wanted, and move their data directories away",
-                        Sightings.nameOf(other));
+                log.warn("{}", conflict);
             }
         }
+        warning = conflict;
+    }
+
+    /** Names a node of another cluster with this ID that was heard recently; empty if there is none. Does not block. */
+    public String warning() {
+        return warning;
     }
 
     /** Whether this node has met another cluster that continues instead of its own. It must serve no client any more. */

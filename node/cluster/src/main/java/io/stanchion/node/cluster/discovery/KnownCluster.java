@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The cluster of this node, with the present addresses of its members. Each change is on disk before it takes effect. The caller
@@ -17,6 +19,7 @@ import java.util.function.Predicate;
 final class KnownCluster {
     private static final int RANDOM_CHARACTERS = 8;
     private static final String RESTORED = "-restored";
+    private static final Pattern EPOCH_SECONDS = Pattern.compile("\\d{1,12}");
 
     private final Path directory;
     private final Consumer<List<GroupMember>> onChange;
@@ -46,6 +49,12 @@ final class KnownCluster {
 
     static boolean isRestored(String groupId) {
         return groupId.endsWith(RESTORED);
+    }
+
+    /** By the clock of the founder; {@link Instant#MIN} if the group ID has no time. */
+    static Instant foundedAt(String groupId) {
+        Matcher seconds = EPOCH_SECONDS.matcher(groupId);
+        return seconds.lookingAt() ? Instant.ofEpochSecond(Long.parseLong(seconds.group())) : Instant.MIN;
     }
 
     private static String newGroupId() {

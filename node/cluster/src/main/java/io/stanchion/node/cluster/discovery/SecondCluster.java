@@ -6,6 +6,8 @@ import io.stanchion.proto.peer.NodeReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,6 +18,7 @@ import java.util.stream.Collectors;
  */
 final class SecondCluster {
     private static final String MARK = "second-cluster";
+    private static final Duration NEW_CLUSTER_AGE_MAX = Duration.ofHours(1);
     private static final Comparator<NodeReport> OLDEST_FIRST = Comparator.comparing(NodeReport::getGroupId);
 
     /** The first cluster continues. A single node never stops several: it may be forgotten, or seem older because its clock is behind. */
@@ -38,15 +41,20 @@ final class SecondCluster {
      * Whether this node must stop. It does so at the first meeting with a member of an older cluster, although that cluster has no leader yet:
      * each message that it acknowledged from then on would be lost to the clients when the older cluster is back.
      *
-     * <p>A restored cluster with several members has replaced the older one on purpose, so a forgotten node of that one does not stop it.
+     * <p>A cluster of several members that was restored, or is no longer new, has replaced the older one. A forgotten node of that one does
+     * not stop it.
      */
-    static boolean givesWay(NodeReport own, NodeReport other) {
+    static boolean givesWay(NodeReport own, NodeReport other, Instant now) {
         if (!areApart(own, other) || PRECEDENCE.compare(own, other) < 0) {
             return false;
         }
-        boolean isReplacement = KnownCluster.isRestored(own.getGroupId()) && !isAlone(own);
+        boolean isReplacement = !isAlone(own) && (KnownCluster.isRestored(own.getGroupId()) || !isNew(own, now));
         return !other.getLeader().isEmpty()
                 || (other.getEstablished() && OLDEST_FIRST.compare(other, own) < 0 && !isReplacement);
+    }
+
+    private static boolean isNew(NodeReport report, Instant now) {
+        return KnownCluster.foundedAt(report.getGroupId()).isAfter(now.minus(NEW_CLUSTER_AGE_MAX));
     }
 
     private static boolean isAlone(NodeReport report) {

@@ -7,6 +7,7 @@ import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.NodeReport;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,26 @@ class DiscoveryRulesTest {
             """)
     void shouldGiveWayToAnOlderClusterUnlessThatIsASingleNodeBesideSeveral(
             String group, String members, String otherGroup, String others, String leader, boolean givesWay) {
-        assertThat(SecondCluster.givesWay(cluster(group, members, ""), cluster(otherGroup, others, leader)))
+        assertThat(SecondCluster.givesWay(
+                        cluster(group, members, ""), cluster(otherGroup, others, leader), Instant.ofEpochSecond(60)))
+                .isEqualTo(givesWay);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a b   | -5      | '' | true
+            a b   | 3599    | '' | true
+            a b   | 3600    | '' | false
+            a b c | 9000000 | '' | false
+            a b c | 9000000 | x  | true
+            a     | 9000000 | '' | true
+            """)
+    void shouldGiveWayToAMemberWithoutALeaderOnlyIfAloneOrNew(
+            String members, long ageSeconds, String leader, boolean givesWay) {
+        NodeReport own = cluster("1700000000-12345678", members, "a");
+        NodeReport older = cluster("1600000000-0a1b2c3d", "x y z", leader);
+
+        assertThat(SecondCluster.givesWay(own, older, Instant.ofEpochSecond(1_700_000_000 + ageSeconds)))
                 .isEqualTo(givesWay);
     }
 
@@ -66,7 +86,8 @@ class DiscoveryRulesTest {
         NodeReport empty =
                 cluster("", "x y z", "").toBuilder().setEstablished(false).build();
 
-        assertThat(SecondCluster.givesWay(cluster("1", "a b c", "a"), empty)).isFalse();
+        assertThat(SecondCluster.givesWay(cluster("1", "a b c", "a"), empty, Instant.ofEpochSecond(60)))
+                .isFalse();
     }
 
     @Test

@@ -67,6 +67,9 @@ public interface NodeView {
     /** The alarm that the cluster has lost committed entries; empty if there is none. */
     String alarm();
 
+    /** The warning that another cluster has the same ID; empty if there is none. */
+    String secondCluster();
+
     /** Empty unless this node leads and has an SQL database. */
     Optional<SqlStatus> sql();
 

@@ -113,7 +113,8 @@ public final class ServerPages {
         }
         String disagreement = node.comparison().disagreement();
         // It is unknown which replica is wrong, so clients may use this one.
-        return disagreement.isEmpty() ? liveness() : warning(disagreement);
+        String problem = disagreement.isEmpty() ? node.secondCluster() : disagreement;
+        return problem.isEmpty() ? liveness() : warning(problem);
     }
 
     private static Page detailed(Missing missing, Query query) {
