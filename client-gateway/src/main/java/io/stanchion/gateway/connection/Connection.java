@@ -359,7 +359,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
                 drainReason = reason;
                 pings.stop();
                 operations.endSubscribing();
-                operations.order().onDraining(readThrottle.isWaitingForService());
+                operations.order().onDraining(readThrottle.isWaitingForService() || readThrottle.isWaitingForTurn());
                 subscriptions.deactivateAll(() -> {
                     var unused = loopContext.loop().schedule(this::endOutput, SETTLE_MILLIS, TimeUnit.MILLISECONDS);
                 });
@@ -373,7 +373,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
             outbound.appendQueued();
             outbound.whenDrained(() -> {
                 outbound.dispose();
-                lingeringClose.awaitClient();
+                lingeringClose.awaitClient(readThrottle.watchForWaits());
             });
         }
     }

@@ -96,7 +96,7 @@ final class ConnectionOrder implements PublishOrder {
     /**
      * The client is being moved to another node. Its input is still read until it closes the connection.
      *
-     * @param isWaiting whether a request waits for the saturated service. It may be the first publish
+     * @param isWaiting whether a request waits for its turn or for the saturated service. It may be the first publish
      */
     void onDraining(boolean isWaiting) {
         if ((hasPublished || isWaiting) && !isDraining) {

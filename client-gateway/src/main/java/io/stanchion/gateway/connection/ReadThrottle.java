@@ -2,6 +2,7 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.Job;
 import io.stanchion.gateway.core.memory.Charge;
@@ -9,7 +10,10 @@ import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Pauses the reading of a client's socket (back-pressure). The input is a {@link Job}, so it waits for the turn of its account, and
@@ -20,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * the saturation ends, where {@link MemoryGuard} counts it. Owned by the connection's event loop.
  */
 final class ReadThrottle {
+    private static final Logger log = LoggerFactory.getLogger(ReadThrottle.class);
+
     private static final long BRIEF_PAUSE_MILLIS = 5;
 
     /** Per connection, until the saturation ends. Its first request may be larger. */
@@ -36,6 +42,7 @@ final class ReadThrottle {
     private boolean pausedBriefly;
     private boolean waitingForService;
     private boolean held;
+    private boolean hasWaited;
 
     /** The allowance that {@link #charge} belongs to. */
     private @Nullable ClientMemory allowance;
@@ -59,6 +66,16 @@ final class ReadThrottle {
         return job.isWaiting();
     }
 
+    /** Each call of the result tells whether input has waited for its turn since the previous call, or since now. */
+    BooleanSupplier watchForWaits() {
+        hasWaited = false;
+        return () -> {
+            boolean result = hasWaited || job.isWaiting();
+            hasWaited = false;
+            return result;
+        };
+    }
+
     /** Executes as much input as the job may. The parser keeps the rest. */
     void feed(NatsParser parser, ByteBuf bytes, NatsSink sink) {
         if (job.tryBegin()) {
@@ -77,11 +94,16 @@ final class ReadThrottle {
     }
 
     private void onTurn() {
+        hasWaited = true;
         try {
             connection.parseKeptInput();
             apply();
         } catch (RuntimeException e) {
-            socket.pipeline().fireExceptionCaught(e);
+            // The pipeline has no handlers if the socket is closed already.
+            log.error("closing a connection after an internal error", e);
+            job.stopWaiting();
+            connection.onSocketClosed(CloseReason.READ_ERROR);
+            var unused = socket.close();
         }
     }
 

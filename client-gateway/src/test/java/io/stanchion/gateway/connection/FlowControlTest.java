@@ -187,6 +187,21 @@ class FlowControlTest {
     }
 
     @Test
+    void shouldReleaseAResetConnectionWhoseWaitingInputFails() {
+        accounts.named("eve").router().subscribe(Subject.of("bad"), null, Scope.CLUSTER, message -> {
+            throw new IllegalStateException("expected by the test");
+        });
+        EmbeddedChannel eve = connect("eve");
+        write(eve, publish("slow.1", 0) + publish("bad", 0));
+
+        eve.pipeline().fireChannelInactive();
+        eve.pipeline().remove(NatsSocketHandler.class);
+        iterate(5);
+
+        assertThat(gateway.sockets()).isEmpty();
+    }
+
+    @Test
     void shouldQueueTheRestOfAFanOutAndWriteItBeforeAPong() {
         EmbeddedChannel subscriber = connect("eve");
         IntStream.range(0, 100).forEach(sid -> write(subscriber, "SUB slow.* " + sid + "\r\n"));

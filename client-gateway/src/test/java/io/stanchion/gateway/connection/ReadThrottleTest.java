@@ -11,6 +11,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.flow.SendWindows;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
@@ -158,6 +159,37 @@ class ReadThrottleTest {
 
         assertThat(served).containsExactly("a", "b");
         assertThat(ann.isOpen()).isFalse();
+    }
+
+    @Test
+    void shouldKeepDrainingAClientWhileABacklogPausesIt() {
+        SendWindows windows = new SendWindows(64L * MEGABYTE, MEGABYTE, () -> false);
+        accounts.global().router().subscribe(Subject.of("far"), null, Scope.CLUSTER, message -> {
+            windows.of("").plain().add(MEGABYTE);
+            return true;
+        });
+        EmbeddedChannel ann = connect("ann");
+        ann.freezeTime();
+        write(ann, "PUB far 0\r\n\r\n" + request("kept", 1));
+
+        gateway.connections().iterator().next().closeGracefully(CloseReason.SERVER_SHUTDOWN);
+        passSeconds(ann, 5);
+        assertThat(ann.isOpen()).isTrue();
+        assertThat(gateway.drainingPublishers().drained()).isNotDone();
+
+        windows.close();
+        passSeconds(ann, 1);
+        write(ann, request("unread", 1));
+        passSeconds(ann, 5);
+        assertThat(served).containsExactly("kept", "unread");
+        assertThat(ann.isOpen()).isFalse();
+    }
+
+    private static void passSeconds(EmbeddedChannel socket, int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            socket.advanceTimeBy(1, TimeUnit.SECONDS);
+            socket.runPendingTasks();
+        }
     }
 
     @Test

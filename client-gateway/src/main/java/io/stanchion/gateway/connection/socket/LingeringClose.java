@@ -7,6 +7,7 @@ import io.netty.util.concurrent.Future;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.websocket.FrameWriter;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,15 +33,19 @@ public final class LingeringClose {
             if (reason == CloseReason.SERVER_SHUTDOWN) {
                 abort();
             } else {
-                endOutput(LINGER_MILLIS);
+                endOutput(LINGER_MILLIS, () -> false);
                 socket.config().setAutoRead(true); // the end of the input is seen only while the socket is read
             }
         });
     }
 
-    /** Closes when the client has closed. Input that arrives until then is still read and executed. */
-    public void awaitClient() {
-        endFrames(CloseReason.SERVER_SHUTDOWN, () -> endOutput(PARTING_MILLIS));
+    /**
+     * Closes when the client has closed. Input that arrives until then is still read and executed.
+     *
+     * @param wasThrottled whether input has had to wait since the last call. The timeout then starts again
+     */
+    public void awaitClient(BooleanSupplier wasThrottled) {
+        endFrames(CloseReason.SERVER_SHUTDOWN, () -> endOutput(PARTING_MILLIS, wasThrottled));
     }
 
     /**
@@ -71,7 +76,7 @@ public final class LingeringClose {
         };
     }
 
-    private void endOutput(long limitMillis) {
+    private void endOutput(long limitMillis, BooleanSupplier needsMoreTime) {
         if (inputEnded || !(socket instanceof DuplexChannel duplex)) {
             abort();
             return;
@@ -82,7 +87,18 @@ public final class LingeringClose {
         } else {
             var unused = duplex.shutdownOutput();
         }
-        timeLimit = socket.eventLoop().schedule(this::abort, limitMillis, TimeUnit.MILLISECONDS);
+        abortAfter(limitMillis, needsMoreTime);
+    }
+
+    private void abortAfter(long millis, BooleanSupplier needsMoreTime) {
+        Runnable check = () -> {
+            if (socket.isOpen() && needsMoreTime.getAsBoolean()) {
+                abortAfter(millis, needsMoreTime);
+            } else {
+                abort();
+            }
+        };
+        timeLimit = socket.eventLoop().schedule(check, millis, TimeUnit.MILLISECONDS);
     }
 
     public void onInputEnded() {
