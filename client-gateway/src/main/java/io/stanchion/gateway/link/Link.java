@@ -376,7 +376,10 @@ public final class Link {
 
     /** Closes the link, and discards its pending output. */
     void abort(CloseReason reason) {
-        if (!isClosed()) {
+        if (reason == CloseReason.WRITE_ERROR) { // reported on the event loop
+            input.onSocketLost(reason);
+            loopContext.tryExecute(lingeringClose::abort);
+        } else if (!isClosed()) {
             close(reason);
             loopContext.tryExecute(lingeringClose::abort);
         } else if (reason != CloseReason.SLOW_CONSUMER_PENDING_BYTES) { // that one repeats for each queued message
@@ -420,8 +423,9 @@ public final class Link {
     }
 
     void onSocketClosed() {
-        close(CloseReason.CLIENT_CLOSED);
+        input.onSocketLost(CloseReason.CLIENT_CLOSED);
         output.buffer().dispose();
+        output.close();
         lingeringClose.onClosed();
         gateway.onSocketClosed(memory);
     }

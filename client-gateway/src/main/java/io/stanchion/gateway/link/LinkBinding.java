@@ -65,7 +65,10 @@ public final class LinkBinding {
     private final class Outlet implements LinkPeer {
         @Override
         public boolean accepts(Message message) {
-            return !link.isClosed() && accepts.test(message) && link.output().checkSize(message);
+            return !link.isClosed()
+                    && !link.input().isSocketLost()
+                    && accepts.test(message)
+                    && link.output().checkSize(message);
         }
 
         @Override

@@ -19,6 +19,7 @@ import io.stanchion.gateway.wire.NatsWriter;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,9 @@ final class LinkInput implements LinkSink {
     private boolean hasLoggedOversized;
     private boolean hasEnded;
 
+    /** Why the socket has failed or closed; null while it works. */
+    private volatile @Nullable CloseReason lostReason;
+
     enum Pause {
         DIALECT,
         LARGE_MEMORY,
@@ -77,7 +81,7 @@ final class LinkInput implements LinkSink {
         this.job = new Job(
                 link.loopContext().beforeLogin().input(),
                 link.protocol().namesAccount() ? Backpressure.Policy.SHARED_LINK : Backpressure.Policy.SERVER,
-                () -> link.runIfOpen(this::parseKeptInput));
+                this::onTurn);
     }
 
     void moveTo(LoopAccount account) {
@@ -153,6 +157,31 @@ final class LinkInput implements LinkSink {
             pauses.add(Pause.JOB);
             job.run();
         }
+    }
+
+    /** Input that was read and waits for its turn is still executed. The link closes after that. */
+    void onSocketLost(CloseReason reason) {
+        if (lostReason == null) {
+            lostReason = reason;
+        }
+        closeIfLost();
+    }
+
+    private void closeIfLost() {
+        CloseReason reason = lostReason;
+        if (reason != null && !job.isWaiting()) {
+            link.close(reason);
+        }
+    }
+
+    /** Any thread. */
+    boolean isSocketLost() {
+        return lostReason != null;
+    }
+
+    private void onTurn() {
+        link.runIfOpen(this::parseKeptInput);
+        closeIfLost();
     }
 
     private void parseKeptInput() {

@@ -75,6 +75,8 @@ final class LinkSocketHandler extends ChannelInboundHandlerAdapter {
         }
         if (link != null && ofTls != null) {
             link.tls().onError(ofTls);
+        } else if (link != null && cause instanceof IOException) {
+            link.input().onSocketLost(CloseReason.READ_ERROR);
         } else if (link != null) {
             link.close(CloseReason.READ_ERROR);
         }

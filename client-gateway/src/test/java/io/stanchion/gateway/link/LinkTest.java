@@ -14,6 +14,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.flow.SendWindows;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.net.LeakDetectorExtension;
 import io.stanchion.gateway.security.Authenticator;
@@ -24,6 +25,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,6 +127,27 @@ class LinkTest {
             }
             result(flood);
         }
+    }
+
+    @Test
+    void shouldExecuteWhatWaitsForItsTurnWhenTheSocketFails() throws Exception {
+        start(LIMITS, NO_TIMEOUTS);
+        RawPeer peer = node.logIn(listener, "{}");
+        MinimalDialect dialect = node.nextAccepted();
+        SendWindows windows = new SendWindows(1 << 20, 1, () -> false);
+        AtomicInteger received = new AtomicInteger();
+        node.router.subscribe(Subject.of("a"), null, Scope.CLUSTER, message -> {
+            windows.of("").plain().add(100_000);
+            if (received.incrementAndGet() == 1) {
+                dialect.link.execute(() -> dialect.link.abort(CloseReason.WRITE_ERROR));
+            }
+            return true;
+        });
+
+        peer.write("LMSG a 1\r\nx\r\n".repeat(3));
+
+        assertThat(result(dialect.closed)).isEqualTo(CloseReason.WRITE_ERROR);
+        assertThat(received).hasValue(3);
     }
 
     @Test
