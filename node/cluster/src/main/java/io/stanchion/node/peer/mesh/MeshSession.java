@@ -53,6 +53,9 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
     private long keptAliveNanos;
     private volatile long process;
 
+    /** Whether this stream has broken, and no newer one has been seen since. */
+    private boolean isBrokenButLatest;
+
     /** Guarded by {@link #answers}, which other threads use when memory for a large message has become free. */
     private boolean isAnswering = true;
 
@@ -132,7 +135,8 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
 
     private void fail(RuntimeException failure) {
         log.error("ending the stream of a peer after an internal error", failure);
-        onError(failure);
+        stopAnswering();
+        onEnd();
         answers.onError(Status.INTERNAL.asRuntimeException());
     }
 
@@ -207,8 +211,14 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
         return rest.build();
     }
 
+    /** The queued messages of a broken stream are delivered, unless they could arrive after those of a newer stream. */
+    private boolean mayDeliver(MeshLink from) {
+        isBrokenButLatest = isBrokenButLatest && !mesh.hasStreamFrom(from);
+        return isBrokenButLatest || mesh.isCurrent(this, from);
+    }
+
     private void onRouted(MeshLink from, RoutedMessage message) {
-        if (!mesh.isCurrent(this, from)) {
+        if (!mayDeliver(from)) {
             return;
         }
         from.received().add(message);
@@ -231,7 +241,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
         content.retain();
         inboxes.add(header.getAccount(), () -> {
             try {
-                if (mesh.isCurrent(this, from)) {
+                if (mayDeliver(from)) {
                     from.received().addLarge(content.readableBytes());
                     deliver(header, content);
                 }
@@ -288,6 +298,7 @@ public final class MeshSession implements StreamObserver<MeshFrame> {
 
     @Override
     public void onError(Throwable failure) {
+        isBrokenButLatest = caller != null && mayDeliver(caller);
         stopAnswering();
         onEnd();
     }

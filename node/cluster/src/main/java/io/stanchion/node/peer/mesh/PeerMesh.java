@@ -276,6 +276,10 @@ public final class PeerMesh implements AutoCloseable {
         return caller != null && caller.session == session;
     }
 
+    boolean hasStreamFrom(MeshLink link) {
+        return callers.containsKey(link.nodeId());
+    }
+
     String homeAccount() {
         return settings.homeAccount();
     }

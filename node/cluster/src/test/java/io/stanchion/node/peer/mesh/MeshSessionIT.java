@@ -210,17 +210,12 @@ class MeshSessionIT {
 
     @Test
     void shouldLetOtherAccountsPassOneWhoseMessagesTakeLong() {
-        Received slow = subscribe("slow");
-        router.subscribe(Subject.of("slow"), null, Scope.CLUSTER, message -> {
-            nowNanos += TimeShare.TURN_NANOS;
-            return true;
-        });
+        Received slow = subscribeSlowly();
         Received ofShop = new Received();
         accounts.named("SHOP").router().subscribe(Subject.of("orders"), null, Scope.CLUSTER, ofShop);
         MeshFrame.Builder toShop = routed("orders", "fast").toBuilder();
         toShop.getRoutedBuilder().getMessagesBuilder(0).setAccount("SHOP");
         UnknownPeer b = newPeer("b");
-        loop.freezeTime();
 
         List.of("1", "2", "3").forEach(text -> b.say(routed("slow", text)));
         b.say(MeshFrame.newBuilder().setReceipt(Receipt.getDefaultInstance()).build());
@@ -235,6 +230,28 @@ class MeshSessionIT {
         b.session.onCompleted();
         loop.runPendingTasks();
         assertThat(slow.texts()).containsExactly("1", "2", "3", "4", "5");
+    }
+
+    @Test
+    void shouldDeliverWhatABrokenStreamHasQueued() {
+        Received slow = subscribeSlowly();
+        UnknownPeer b = newPeer("b");
+        List.of("1", "2", "3").forEach(text -> b.say(routed("slow", text)));
+
+        b.session.onError(new IllegalStateException("reset"));
+        assertThat(urls).last().isEqualTo(List.of());
+        loop.runPendingTasks();
+
+        assertThat(slow.texts()).containsExactly("1", "2", "3");
+    }
+
+    private Received subscribeSlowly() {
+        loop.freezeTime();
+        router.subscribe(Subject.of("slow"), null, Scope.CLUSTER, message -> {
+            nowNanos += TimeShare.TURN_NANOS;
+            return true;
+        });
+        return subscribe("slow");
     }
 
     private Received subscribe(String subject) {
