@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
 import org.jspecify.annotations.Nullable;
@@ -71,13 +72,14 @@ final class ImportedStream {
 
         @Override
         public boolean deliver(Message message) {
-            return exports(message) && subscriber.deliver(imported(message));
+            return exports(message) && Backpressure.tryExport(() -> subscriber.deliver(imported(message)));
         }
 
         @Override
         public void deliver(MessagePage page) {
             if (page.recipient() == null || !page.recipient().isPrivate()) {
-                subscriber.deliver(page.withSubject(definition.mapping().apply(page.subject())));
+                Backpressure.export(() ->
+                        subscriber.deliver(page.withSubject(definition.mapping().apply(page.subject()))));
             }
         }
 

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ChargedMap;
@@ -135,8 +136,9 @@ final class ReplyPaths implements AutoCloseable {
         Subject reply = answer.reply();
         Subject back = reply == null ? null : replyInImporter(reply);
         Recipient recipient = answer.recipient() == null ? null : Recipient.ofJetStream(Login.FOREIGN, false);
-        return here.publish(new Message(
-                path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient));
+        Message returned =
+                new Message(path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient);
+        return Backpressure.tryExport(() -> here.publish(returned));
     }
 
     /** Clients read the sequences from the ack subject of a pulled message, so it stays. As with nats-server, acks need an import of their own. */

@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.flow;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,18 +95,26 @@ public final class Backpressure {
         }
     }
 
-    /** Any thread: sends to a link of an importing account. Its backlog counts as a slow subscriber, so that it cannot stop the exporter. */
+    /** Any thread: sends to an importing account. Its backlogs count as slow subscribers, so that they cannot stop the exporter. */
     public static void export(Runnable send) {
+        var unused = tryExport(() -> {
+            send.run();
+            return true;
+        });
+    }
+
+    /** Like {@link #export}, and returns the result of {@code send}. */
+    public static boolean tryExport(BooleanSupplier send) {
         Job job = Job.running();
         if (job == null) {
-            send.run();
-            return;
+            return send.getAsBoolean();
         }
+        boolean wasExporting = job.backpressure().isExporting;
         job.backpressure().isExporting = true;
         try {
-            send.run();
+            return send.getAsBoolean();
         } finally {
-            job.backpressure().isExporting = false;
+            job.backpressure().isExporting = wasExporting;
         }
     }
 

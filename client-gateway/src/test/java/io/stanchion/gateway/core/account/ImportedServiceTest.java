@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.account;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Scope;
@@ -12,6 +13,10 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.SendWindows;
+import io.stanchion.gateway.core.flow.TaskQueue;
+import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
@@ -53,6 +58,26 @@ class ImportedServiceTest {
             assertThat(sender.permissions()).isEqualTo(Permissions.NONE);
             assertThat(sender.login()).isEqualTo(Login.FOREIGN);
         });
+    }
+
+    @Test
+    void shouldNotPauseAResponderForABacklogOfTheImporter() {
+        importAll("SHOP", "NEWS", List.of("a.b"));
+        List<Message> asked = listen("NEWS");
+        SendWindows windows = new SendWindows(64, 1, () -> false);
+        shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, message -> {
+            Backpressure.export(() -> {}); // a third account imports the reply
+            windows.of("SHOP").plain().add(10);
+            return true;
+        });
+        shop.publish(request(SUBJECT, Subject.of("in")));
+        shop.publish(request(SUBJECT, Subject.of("in")));
+        TaskQueue responder =
+                new TaskQueue(new TimeShare(new EmbeddedChannel().eventLoop(), () -> 0), Backpressure.Policy.CLIENT);
+
+        List.copyOf(asked).forEach(each -> responder.execute(() -> news.publish(request(each.reply(), null))));
+
+        assertThat(windows.bytes()).isEqualTo(20);
     }
 
     @Test
