@@ -48,6 +48,11 @@ public interface MessageBus {
      */
     boolean isWritable(Object destination);
 
+    /** Like {@link #isWritable(Object)}, and also checks the queues that only messages with this subject pass. */
+    default boolean isWritable(Subject subject, Object destination) {
+        return isWritable(destination);
+    }
+
     /** Whether messages can be sent now. While disconnected, a missing reply proves nothing about the responder. */
     boolean isConnected();
 

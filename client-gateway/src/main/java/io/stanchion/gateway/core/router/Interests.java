@@ -20,6 +20,10 @@ final class Interests {
     static final Peer[] NO_PEERS = {};
     static final GroupInterest[] NO_GROUPS = {};
     private static final RemoteInterest[] NO_REMOTE = {};
+
+    /** One member of a group gets the message. The others cost time only if they refuse it, and far less than a delivery. */
+    private static final int MEMBERS_PER_RECEIVER = 32;
+
     static final Interests NONE = new Interests(LocalInterestList.EMPTY, NO_PEERS, NO_GROUPS, LinkInterests.NONE);
 
     private final LocalInterestList plain;
@@ -172,11 +176,11 @@ final class Interests {
         return -low - 1;
     }
 
-    /** How many receivers a message may be offered to. The count may stop above the limit. */
+    /** The cost of routing a message, in receivers. The count may stop above the limit. */
     int countReceivers(int limit) {
         int count = plain.size() + peers.length + links.count(limit);
         for (int i = 0; i < groups.length && count <= limit; i++) {
-            count += 1 + groups[i].members().size();
+            count += 1 + groups[i].members().size() / MEMBERS_PER_RECEIVER;
         }
         return count;
     }

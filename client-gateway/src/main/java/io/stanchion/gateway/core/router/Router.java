@@ -339,17 +339,18 @@ public final class Router implements MessageBus {
      */
     @Override
     public boolean isWritable(Object destination) {
-        if (!fanOut.isWritable()) {
-            return false;
-        }
         if (destination instanceof LocalInterest local) {
             return local.subscriber().isWritable();
         }
         return !(destination instanceof NextHop.Path path) || path.isWritable();
     }
 
-    /** Like {@link #isWritable(Object)}. If the destination is a queue group, which may choose any member, all of them must be writable. */
+    /** {@inheritDoc} If the destination is a queue group, which may choose any member, all of them must be writable. */
+    @Override
     public boolean isWritable(Subject subject, Object destination) {
+        if (!fanOut.isWritable() && isForFanOut(subject)) {
+            return false;
+        }
         if (destination instanceof Subject name) {
             for (Interests found :
                     Objects.requireNonNullElse(trie().tryMatchByPattern(subject), List.<Interests>of())) {

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +36,42 @@ class FanOutQueueTest {
     private void reply(int number) {
         assertThat(router.publish(new Message(INBOX, null, 0, Unpooled.copyInt(number))))
                 .isTrue();
+    }
+
+    @Test
+    void shouldRouteToALargeQueueGroupDirectly() {
+        for (int i = 0; i < 1_000; i++) {
+            router.subscribe(
+                    INBOX,
+                    Subject.of("workers"),
+                    Scope.CLUSTER,
+                    message -> received.add(Thread.currentThread().getName()));
+        }
+
+        reply(1);
+
+        assertThat(received).containsExactly(Thread.currentThread().getName());
+    }
+
+    @Test
+    void shouldHoldBackOnlyTheSubjectsWithALargeFanOut() {
+        Subject other = Subject.of("other");
+        CompletableFuture<Boolean> checked = new CompletableFuture<>();
+        router.subscribe(other, null, Scope.CLUSTER, message -> true);
+        for (int i = 0; i < 1_000; i++) {
+            router.subscribe(INBOX, null, Scope.CLUSTER, message -> checked.join());
+        }
+
+        router.publish(new Message(INBOX, null, 0, Unpooled.wrappedBuffer(new byte[1 << 20])));
+
+        try {
+            assertThat(router.isWritable(INBOX, router.destination(INBOX, null)))
+                    .isFalse();
+            assertThat(router.isWritable(other, router.destination(other, null)))
+                    .isTrue();
+        } finally {
+            checked.complete(true);
+        }
     }
 
     @ParameterizedTest

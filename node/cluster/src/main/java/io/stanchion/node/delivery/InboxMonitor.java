@@ -121,7 +121,7 @@ final class InboxMonitor {
     boolean hasCredit(long subscription) {
         InboxState inboxState = inboxes.get(subscription);
         Object target = inboxState == null ? null : inboxState.destination;
-        return inboxState == null || target == null || inboxState.bus.isWritable(target);
+        return inboxState == null || target == null || inboxState.bus.isWritable(inboxState.inbox, target);
     }
 
     /** Queues a check of each inbox if the poll interval has elapsed. Its cost depends on the wildcard subscriptions of the account. */

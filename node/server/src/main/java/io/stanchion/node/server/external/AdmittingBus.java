@@ -79,6 +79,11 @@ record AdmittingBus(MessageBus bus, BooleanSupplier admission) implements Messag
     }
 
     @Override
+    public boolean isWritable(Subject subject, Object destination) {
+        return bus.isWritable(subject, destination);
+    }
+
+    @Override
     public boolean isConnected() {
         return bus.isConnected();
     }
