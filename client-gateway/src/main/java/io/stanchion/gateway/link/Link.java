@@ -100,7 +100,7 @@ public final class Link {
         this.lingeringClose = new LingeringClose(socket);
         ConnectionLimits limits = endpoint.timeouts().applyTo(gateway.limits());
         this.input = new LinkInput(this, socket, gateway, limits);
-        this.output = new LinkOutput(this, socket, limits);
+        this.output = new LinkOutput(this, socket, limits, gateway::nanoTime);
         this.tls = new LinkTls(this, socket, endpoint);
         this.login = new LinkLogin(this, gateway, endpoint);
         this.pings = new LinkPings(this, gateway, socket.eventLoop(), endpoint.timeouts());

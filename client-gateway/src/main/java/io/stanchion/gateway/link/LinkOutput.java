@@ -19,8 +19,10 @@ import io.stanchion.gateway.link.wire.LinkWriter;
 import io.stanchion.gateway.service.RateLimitedLog;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,10 +64,14 @@ final class LinkOutput {
     /** Bytes that leave their window when the socket has taken the output up to this position. */
     private record Receipt(long position, Window window, long bytes) {}
 
-    LinkOutput(Link link, Channel socket, ConnectionLimits limits) {
+    LinkOutput(Link link, Channel socket, ConnectionLimits limits, LongSupplier nanoTime) {
         this.link = link;
         int windowPart = link.protocol().namesAccount() ? SHARED_WINDOW_PART : LEAF_WINDOW_PART;
-        this.windows = new SendWindows(limits.pendingMaxBytes(), limits.pendingMaxBytes() / windowPart, () -> false);
+        long overdueNanos = link.protocol().namesAccount()
+                ? Long.MAX_VALUE
+                : TimeUnit.MILLISECONDS.toNanos(limits.writeDeadlineMillis());
+        this.windows = new SendWindows(
+                limits.pendingMaxBytes(), limits.pendingMaxBytes() / windowPart, () -> false, overdueNanos, nanoTime);
         this.outbound = new OutboundBuffer(socket, link.loopContext(), limits, link::abort);
         outbound.onProgress(this::releaseWritten);
         this.writer = new LinkWriter(link.protocol());

@@ -7,4 +7,9 @@ public interface Backlog {
 
     /** Whether light publishers must wait too, because they are many. Implies {@link #isCongested}. */
     boolean isFull();
+
+    /** Whether its receiver has been behind for so long that only heavy clients still wait for it. It is not {@link #isFull full} then. */
+    default boolean isOverdue() {
+        return false;
+    }
 }

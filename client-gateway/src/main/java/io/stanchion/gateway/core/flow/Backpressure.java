@@ -186,11 +186,18 @@ public final class Backpressure {
         return isOver;
     }
 
+    private boolean waitsFor(Backlog backlog, boolean isHeavy) {
+        if (policy == Policy.CLIENT) {
+            return isHeavy ? backlog.isCongested() : backlog.isFull();
+        }
+        return isHeavy && backlog.isCongested() && !backlog.isOverdue();
+    }
+
     private boolean isBlocked(TimeShare share) {
         if (congested != null) {
             boolean isHeavy = addedBytes + nextBytes > ALLOWANCE_BYTES;
             for (Backlog backlog : congested) {
-                if (isHeavy ? backlog.isCongested() : policy == Policy.CLIENT && backlog.isFull()) {
+                if (waitsFor(backlog, isHeavy)) {
                     return true;
                 }
             }

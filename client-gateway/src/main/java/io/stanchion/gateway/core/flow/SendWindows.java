@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Divides the queue to another node or server between the accounts. Each account has a small window, beyond which its publishers wait. So the
@@ -31,12 +32,22 @@ public final class SendWindows {
     private final long bytesMax;
     private final long windowBytes;
     private final BooleanSupplier isSilent;
+    private final long overdueNanos;
+    private final LongSupplier nanoTime;
     private final AtomicLong totalBytes = new AtomicLong();
     private final Map<String, OfAccount> accounts = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
     /** @param isSilent whether the receiver seems to be frozen or cut off */
     public SendWindows(long bytesMax, long windowBytes, BooleanSupplier isSilent) {
+        this(bytesMax, windowBytes, isSilent, Long.MAX_VALUE, () -> 0);
+    }
+
+    /** @param overdueNanos how long the receiver may be behind until a window is {@link Backlog#isOverdue overdue} */
+    public SendWindows(
+            long bytesMax, long windowBytes, BooleanSupplier isSilent, long overdueNanos, LongSupplier nanoTime) {
+        this.overdueNanos = overdueNanos;
+        this.nanoTime = nanoTime;
         this.bytesMax = bytesMax;
         this.windowBytes = windowBytes;
         this.isSilent = isSilent;
@@ -86,6 +97,9 @@ public final class SendWindows {
         /** Sent, but too few for a receipt. They do not count, so an idle account holds nothing. Owned by the sending thread. */
         private long uncountedBytes;
 
+        /** Since when the window has held at least the bytes of one receipt. */
+        private volatile long behindSinceNanos;
+
         private Window() {}
 
         /** False if a message must be dropped. Only senders that cannot wait get this far. */
@@ -112,8 +126,15 @@ public final class SendWindows {
         }
 
         private void change(long by) {
-            bytes.addAndGet(by);
+            long after = bytes.addAndGet(by);
+            if (isBehind(after) && !isBehind(after - by)) {
+                behindSinceNanos = nanoTime.getAsLong();
+            }
             totalBytes.addAndGet(by);
+        }
+
+        private boolean isBehind(long heldBytes) {
+            return heldBytes >= windowBytes / RECEIPTS_PER_WINDOW;
         }
 
         private boolean exceeds(int windows) {
@@ -131,7 +152,12 @@ public final class SendWindows {
 
         @Override
         public boolean isFull() {
-            return pausesAt(totalBytes.get() > bytesMax / 2 ? 1 : FULL_FACTOR);
+            return pausesAt(totalBytes.get() > bytesMax / 2 ? 1 : FULL_FACTOR) && !isOverdue();
+        }
+
+        @Override
+        public boolean isOverdue() {
+            return isBehind(bytes.get()) && nanoTime.getAsLong() - behindSinceNanos > overdueNanos;
         }
     }
 

@@ -15,9 +15,10 @@ class BackpressureTest {
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private boolean isSilent;
-    private final SendWindows windows = new SendWindows(64L * WINDOW_BYTES, WINDOW_BYTES, () -> isSilent);
-    private final SendWindows.Window window = windows.of("eve").plain();
     private long nanos;
+    private final SendWindows windows =
+            new SendWindows(64L * WINDOW_BYTES, WINDOW_BYTES, () -> isSilent, TimeUnit.SECONDS.toNanos(2), () -> nanos);
+    private final SendWindows.Window window = windows.of("eve").plain();
 
     /** Offers 100 messages for a while, to a queue that nobody reads. Returns how many were sent. */
     private long flood(Backpressure.Policy policy, int millis, Runnable send) {
@@ -46,6 +47,17 @@ class BackpressureTest {
     void shouldNotLetTheLinkOfAnImporterStopTheExporter() {
         assertThat(flood(Backpressure.Policy.CLIENT, 50, () -> Backpressure.export(this::send)))
                 .isEqualTo(18);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLIENT, 8", "SERVER, 100"})
+    void shouldPauseOnlyHeavyClientsForAReceiverThatStaysBehind(Backpressure.Policy policy, int sent) {
+        assertThat(flood(policy, 2_100, this::send)).isEqualTo(sent);
+        assertThat(window.isFull()).isFalse();
+
+        window.release(windows.bytes());
+        window.add(4 * WINDOW_BYTES);
+        assertThat(window.isFull()).isTrue();
     }
 
     @Test
