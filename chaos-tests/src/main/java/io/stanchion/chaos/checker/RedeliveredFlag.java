@@ -105,6 +105,7 @@ public final class RedeliveredFlag implements Checker {
                                     && !event.process().equals(ClientPlan.MISBEHAVING))
                             .sorted(Comparator.comparingLong(Event::nanos))
                             .filter(event -> seen.add(event.sequence()) && event.flagged() && !recalled.contains(event))
+                            .filter(event -> !hasOvertakenFirstDelivery(event, subscriptions, input))
                             .filter(event -> !isFlaggedByStall(event, subscriptions.get(0), input))
                             .forEach(event -> findings.add(new Finding(
                                     name(),
@@ -127,6 +128,17 @@ public final class RedeliveredFlag implements Checker {
             }
         }
         return recalled;
+    }
+
+    /** After the ack wait, a member of a queue group may record the redelivery before a slower member records the first delivery. */
+    private static boolean hasOvertakenFirstDelivery(Event flagged, List<Subscription> members, CheckerInput input) {
+        long ageNanos = flagged.nanos() - input.publishes().invokedNanosOf(flagged);
+        return members.stream()
+                .filter(member -> ageNanos >= member.ackWaitNanos())
+                .flatMap(member -> member.deliveries().stream())
+                .anyMatch(first -> first.sequence() == flagged.sequence()
+                        && !first.flagged()
+                        && !first.party().equals(flagged.party()));
     }
 
     /** A new leader flags what its predecessor may have sent. And an ack wait may pass while a subscriber cannot read the first delivery. */

@@ -81,6 +81,26 @@ class ClientCheckersTest {
         assertThat(checkMemberThatGets(16, 1, 2, true)).hasSize(1);
     }
 
+    @Test
+    void shouldLetARedeliveryOvertakeTheFirstDeliveryToAnotherMemberOnlyAfterTheAckWait() {
+        assertThat(checkRedeliveryThatOvertakesAt(3.5)).isEmpty();
+        assertThat(checkRedeliveryThatOvertakesAt(2.5)).hasSize(1);
+    }
+
+    /** The message is published at 1 s, and has an ack wait of 2 s. */
+    private static List<Finding> checkRedeliveryThatOvertakesAt(double seconds) {
+        CheckerInputFixture round = new CheckerInputFixture();
+        SubscriberPlan plan = new SubscriberPlan(
+                "member", CheckerInputFixture.CHANNEL, "", "pool", SubscriberPlan.Start.ALL, 32, 2, 0);
+        for (int i = 1; i <= 2; i++) {
+            round.events.add(CheckerInputFixture.event(0, Phase.INVOKE, Action.SUBSCRIBE, 2000L + i, "member#" + i)
+                    .withNote(plan.write()));
+        }
+        round.events.add(CheckerInputFixture.delivery(seconds, "member#1", 1, 1, true));
+        round.events.add(CheckerInputFixture.delivery(4, "member#2", 1, 1, false));
+        return round.checkedBy(new RedeliveredFlag());
+    }
+
     private static List<Finding> checkMemberThatGets(int window, long first, long second, boolean isSecondFlagged) {
         CheckerInputFixture round = new CheckerInputFixture();
         SubscriberPlan plan = new SubscriberPlan(
