@@ -24,7 +24,7 @@ public final class Backpressure {
     /** A job learns of a backlog only by adding to it, and 500 connections could add 1 MB each. So larger messages wait for all full backlogs. */
     private static final int SMALL_MESSAGE_BYTES_MAX = 4 << 10;
 
-    private final Policy policy;
+    private Policy policy;
 
     /** Null while there are none, which saves memory for most connections. */
     private @Nullable Set<Backlog> congested;
@@ -136,6 +136,11 @@ public final class Backpressure {
                 share.onFull(backlog);
             }
         }
+    }
+
+    void disable() {
+        policy = Policy.NEVER;
+        pause = Pause.NONE;
     }
 
     /** Returns true if the job must wait before it publishes a message of this size. */

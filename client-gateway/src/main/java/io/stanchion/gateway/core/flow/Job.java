@@ -25,7 +25,7 @@ public final class Job {
 
     private long beganNanos;
     private long untimedBytes;
-    private boolean isWaiting;
+    private volatile boolean isWaiting;
 
     /** @param work continues where it has stopped, until it is done or {@link #mayContinue} returns false */
     public Job(TimeShare share, Backpressure.Policy policy, Runnable work) {
@@ -117,6 +117,12 @@ public final class Job {
         return depth > 0 && nowNanos - beganNanos < share.leftNanos();
     }
 
+    /** From now on, the job waits only for its turns. */
+    public void disableBackpressure() {
+        backpressure.disable();
+    }
+
+    /** Any thread. */
     public boolean isWaiting() {
         return isWaiting;
     }

@@ -19,6 +19,9 @@ public final class GracefulShutdown {
     /** Limit for clients that keep writing, and for answers to clients that do not reconnect. */
     private static final long DRAIN_MILLIS_MAX = 3_000;
 
+    /** Then paused clients may exceed their send windows: a queue is still written when the node closes, but waiting input is discarded. */
+    private static final long BACKPRESSURE_MILLIS_MAX = 500;
+
     /**
      * For clients that do not close their connection, if there is no other node to which they could move. What such a client had sent is read
      * within milliseconds, so this is only for clients that are a little slow.
@@ -90,10 +93,15 @@ public final class GracefulShutdown {
         long begin = drainDeadline.nowNanos();
         long led = begin;
         long busy = begin;
+        boolean hasBackpressure = true;
         while (!isDrained(anyElsewhere)) {
             long now = drainDeadline.nowNanos();
             led = canStore.getAsBoolean() ? now : led;
-            busy = parkedBytes.getAsLong() > 0 ? now : busy;
+            busy = parkedBytes.getAsLong() > 0 || gateway.hasWaitingInput() ? now : busy;
+            if (hasBackpressure && isOver(now - begin, BACKPRESSURE_MILLIS_MAX)) {
+                hasBackpressure = false;
+                gateway.disableBackpressure();
+            }
             if (!anyElsewhere && isOver(now - busy, SILENT_MILLIS_MAX)) {
                 return; // the gateway still writes what slow clients have not read yet when it is closed
             }
