@@ -32,7 +32,7 @@ public final class JetStreamResources implements AutoCloseable {
 
     JetStreamResources(FairExecutor worker, long memoryBytes) {
         this.worker = worker;
-        this.memory = new ClientMemory(memoryBytes, () -> 0);
+        this.memory = ClientMemory.forQueuedItems(memoryBytes);
     }
 
     /** The tasks of a user run in order. The queue has no limit of its own, because each task holds a {@link #newCharge charge}. */

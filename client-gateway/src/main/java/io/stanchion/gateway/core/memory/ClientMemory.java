@@ -32,6 +32,7 @@ public final class ClientMemory {
     private final long reserveBytes;
     private final LongSupplier peerBytes;
     private final int shareFactor;
+    private final AccountLimit accountLimit;
     private final Object lock = new Object();
 
     // Guarded by the lock
@@ -64,6 +65,12 @@ public final class ClientMemory {
         }
     }
 
+    /** The holders to which the share of their account applies. */
+    private enum AccountLimit {
+        LARGE_HOLDERS,
+        ALL_HOLDERS
+    }
+
     /** Bytes in total, by account and by user. */
     private static final class Usage {
         private final Map<String, Long> byAccount = new HashMap<>();
@@ -92,12 +99,13 @@ public final class ClientMemory {
 
     /** @param peerBytes the memory that the subscriptions of other nodes use on this node */
     public ClientMemory(long maxBytes, LongSupplier peerBytes) {
-        this(maxBytes, peerBytes, 1);
+        this(maxBytes, peerBytes, 1, AccountLimit.LARGE_HOLDERS);
     }
 
-    private ClientMemory(long maxBytes, LongSupplier peerBytes, int shareFactor) {
+    private ClientMemory(long maxBytes, LongSupplier peerBytes, int shareFactor, AccountLimit accountLimit) {
         this.maxBytes = maxBytes;
         this.shareFactor = shareFactor;
+        this.accountLimit = accountLimit;
         this.smallConnectionBytesMax = maxBytes / 1024;
         this.reserveBytes = maxBytes / 8;
         this.peerBytes = peerBytes;
@@ -115,7 +123,8 @@ public final class ClientMemory {
 
     /** A sixteenth of the heap, for routes, gateways and links to hubs. A node that has such links takes it from its clients with {@link #setAside}. */
     public static ClientMemory forLinks() {
-        return new ClientMemory(Runtime.getRuntime().maxMemory() / LINKS_PART, () -> 0, LINK_FACTOR);
+        return new ClientMemory(
+                Runtime.getRuntime().maxMemory() / LINKS_PART, () -> 0, LINK_FACTOR, AccountLimit.LARGE_HOLDERS);
     }
 
     /** A sixty-fourth of the heap. A {@link ChargedMap} that exceeds its share evicts entries, so it never causes the refusal of a connection. */
@@ -126,6 +135,14 @@ public final class ClientMemory {
     /** A sixty-fourth of the heap, for the requests that a saturated streaming service still accepts. A client that exceeds its share waits. */
     public static ClientMemory forRequestsDuringSaturation() {
         return new ClientMemory(Runtime.getRuntime().maxMemory() / SATURATION_PART, () -> 0);
+    }
+
+    /**
+     * For queued requests or messages. Thousands of small items could leave no room for a large item of another account. So apart from the reserve,
+     * an account holds at most twice as much as remains free, whatever the size of its items.
+     */
+    public static ClientMemory forQueuedItems(long maxBytes) {
+        return new ClientMemory(maxBytes, () -> 0, 1, AccountLimit.ALL_HOLDERS);
     }
 
     /** Makes this memory smaller by the size of the other one, so that their sum does not grow. Idempotent; revokes no reservation. */
@@ -144,9 +161,11 @@ public final class ClientMemory {
         synchronized (lock) {
             long free = maxBytes - setAsideBytes - peerBytes.getAsLong() - taken.total - bytes;
             long share = shareFactor * free;
+            boolean hasRoom = free >= reserveBytes
+                    && (accountLimit == AccountLimit.LARGE_HOLDERS || taken.ofAccount(owner) + bytes <= 2 * free);
             boolean isEnough = connectionBytes + bytes <= smallConnectionBytesMax
-                    ? free >= reserveBytes || tryTakeFromReserve(owner, bytes)
-                    : free >= reserveBytes
+                    ? hasRoom || tryTakeFromReserve(owner, bytes)
+                    : hasRoom
                             && connectionBytes + bytes <= share
                             && taken.ofUser(owner) + bytes <= USER_FACTOR * share
                             && taken.ofAccount(owner) + bytes <= ACCOUNT_FACTOR * share;

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.Republication;
+import io.stanchion.gateway.service.RateLimitedLog;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Records;
@@ -17,7 +18,8 @@ import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,14 +37,16 @@ final class Republisher implements AutoCloseable {
     /** The heap that a waiting message takes besides its record. */
     private static final int OVERHEAD_BYTES = 128;
 
-    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private final JetStreamParts parts;
     private final StreamCatalog catalog;
-    private final ClientMemory memory = new ClientMemory(Runtime.getRuntime().maxMemory() / HEAP_PART, () -> 0);
+    private final ClientMemory memory =
+            ClientMemory.forQueuedItems(Runtime.getRuntime().maxMemory() / HEAP_PART);
     private final FairExecutor threads =
             new FairExecutor(new DefaultThreadFactory("jetstream-republish", true), new Slots(2, 1, 1));
-    private volatile long warnedNanos = System.nanoTime() - WARNING_PAUSE_NANOS;
+
+    /** By account, so that the warnings for one account hide none for another. */
+    private final Map<String, RateLimitedLog> drops = new ConcurrentHashMap<>();
+
     private volatile boolean isLeading;
 
     Republisher(JetStreamParts parts, StreamCatalog catalog) {
@@ -126,14 +130,11 @@ final class Republisher implements AutoCloseable {
     }
 
     private void onDropped(MessagesToRepublish stored) {
-        long now = System.nanoTime();
-        if (now - warnedNanos >= WARNING_PAUSE_NANOS) {
-            warnedNanos = now;
-            log.warn(
-                    "messages of stream {} in account {} are stored, but not republished for lack of memory; raise the heap, or read them with a consumer",
-                    stored.config().getName(),
-                    stored.account());
-        }
+        drops.computeIfAbsent(stored.account(), account -> new RateLimitedLog(log::warn))
+                .write(
+                        "messages of stream {} in account {} are stored, but not republished for lack of memory; raise the heap, or read them with a consumer",
+                        stored.config().getName(),
+                        stored.account());
     }
 
     @Override
