@@ -185,24 +185,28 @@ final class ApiCall {
 
     /** Asks the leader about the stream in the subject. The next step runs only if the reply has no error. */
     void query(Query.Builder query, Step<QueryReply> next) {
-        service.leader()
-                .call(
-                        service.newRequest(login)
-                                .setRead(query.setStream(stream()))
-                                .build(),
-                        reply -> {
-                            if (reply.getFailure() != LeaderReply.Failure.NONE) {
-                                fail(JetStreamError.UNAVAILABLE.toProto());
-                            } else if (reply.getRead().hasError()) {
-                                fail(reply.getRead().getError());
-                            } else if (charge.tryResize(charge.bytes() + reply.getSerializedSize())) {
-                                execute(next, reply.getRead());
-                            } else {
-                                fail(JetStreamError.RESOURCES_EXHAUSTED.with(
-                                        "no memory for a response of " + reply.getSerializedSize()
-                                                + " bytes; send fewer requests at once, or raise STANCHION_HEAP"));
-                            }
-                        });
+        LeaderRequest request =
+                service.newRequest(login).setRead(query.setStream(stream())).build();
+        context.pacer()
+                .submit(
+                        replyTo,
+                        onAnswered -> service.leader().call(request, reply -> {
+                            onQueryReply(reply, next);
+                            execute(Runnable::run, onAnswered); // after the step that responds
+                        }));
+    }
+
+    private void onQueryReply(LeaderReply reply, Step<QueryReply> next) {
+        if (reply.getFailure() != LeaderReply.Failure.NONE) {
+            fail(JetStreamError.UNAVAILABLE.toProto());
+        } else if (reply.getRead().hasError()) {
+            fail(reply.getRead().getError());
+        } else if (charge.tryResize(charge.bytes() + reply.getSerializedSize())) {
+            execute(next, reply.getRead());
+        } else {
+            fail(JetStreamError.RESOURCES_EXHAUSTED.with("no memory for a response of " + reply.getSerializedSize()
+                    + " bytes; send fewer requests at once, or raise STANCHION_HEAP"));
+        }
     }
 
     /** Appends a command for the stream in the subject. The next step runs only if the reply has no error. */

@@ -10,13 +10,14 @@ record ApiContext(
         Responses responses,
         FencedRefusals refusals,
         Advisories advisories,
-        ApiCounters counters) {
+        ApiCounters counters,
+        QueryPacer pacer) {
     ApiContext(
             JetStreamContext service,
             String domain,
             Responses responses,
             FencedRefusals refusals,
             Advisories advisories) {
-        this(service, domain, responses, refusals, advisories, new ApiCounters());
+        this(service, domain, responses, refusals, advisories, new ApiCounters(), new QueryPacer(service));
     }
 }

@@ -39,7 +39,7 @@ final class ApiSubjects {
         this.context = context;
         this.router = context.service().router();
         this.pulls = pulls;
-        this.directGets = new DirectGets(context.service(), context.responses());
+        this.directGets = new DirectGets(context.service(), context.responses(), context.pacer());
     }
 
     static Subject patternOf(String prefix) {

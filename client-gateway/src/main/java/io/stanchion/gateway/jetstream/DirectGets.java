@@ -28,13 +28,15 @@ final class DirectGets {
 
     private final JetStreamContext context;
     private final Responses responses;
+    private final QueryPacer pacer;
 
     private record Get(
             String stream, MessageSelection selection, Subject subject, ReplyAddress replyTo, Charge charge) {}
 
-    DirectGets(JetStreamContext context, Responses responses) {
+    DirectGets(JetStreamContext context, Responses responses, QueryPacer pacer) {
         this.context = context;
         this.responses = responses;
+        this.pacer = pacer;
     }
 
     /** @param path the stream, and perhaps the subject whose last message is wanted */
@@ -61,9 +63,17 @@ final class DirectGets {
                 return;
             }
             Charge charge = context.newCharge(sender);
+            long requestBytes = (long) request.subject().length()
+                    + replyTo.subject().length()
+                    + request.content().readableBytes();
+            if (!charge.tryResize(QueryPacer.OVERHEAD_BYTES + 2 * requestBytes)) {
+                responses.sendStatus(replyTo, OVERLOADED);
+                return;
+            }
             Get get = new Get(stream, selection, request.subject(), replyTo, charge);
             AckBatch.sendAll();
-            context.publishers().afterSilentPublishes(request, () -> ask(get));
+            context.publishers()
+                    .afterSilentPublishes(request, () -> pacer.submit(replyTo, onAnswered -> ask(get, onAnswered)));
         } catch (ApiException e) {
             responses.sendStatus(replyTo, statusOf(e.error()));
         }
@@ -92,7 +102,8 @@ final class DirectGets {
         };
     }
 
-    private void ask(Get get) {
+    private void ask(Get get, Runnable onAnswered) {
+        get.charge.release(); // calls to the leader have a limit of their own
         Query.Builder query = Query.newBuilder()
                 .setStream(get.stream)
                 .setMessage(get.selection.query().toBuilder().setDirect(true));
@@ -101,7 +112,13 @@ final class DirectGets {
                         context.newRequest(get.replyTo.recipient().login())
                                 .setRead(query)
                                 .build(),
-                        reply -> onReply(get, reply));
+                        reply -> {
+                            try {
+                                onReply(get, reply);
+                            } finally {
+                                onAnswered.run();
+                            }
+                        });
     }
 
     private void onReply(Get get, LeaderReply reply) {

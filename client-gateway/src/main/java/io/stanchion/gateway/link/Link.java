@@ -391,7 +391,8 @@ public final class Link {
         input.close();
         login.stop();
         pings.stop();
-        bindings.values().forEach(LinkBinding::close);
+        CompletableFuture<Void> interestRemoved = CompletableFuture.allOf(
+                bindings.values().stream().map(LinkBinding::closeInTurns).toArray(CompletableFuture<?>[]::new));
         output.close();
         output.buffer().whenDrained(() -> lingeringClose.close(reason));
         context.links().onClosed(this, reason);
@@ -399,7 +400,7 @@ public final class Link {
         try {
             dialect().onClosed(reason);
         } finally {
-            memory.releaseAll();
+            var unused = interestRemoved.thenRun(memory::releaseAll);
             if (endpoint instanceof LinkEndpoint.Dialled dialled) {
                 dialled.onEnded().accept(this);
             }

@@ -5,7 +5,10 @@ import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
+import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.SendWindows;
+import io.stanchion.gateway.core.flow.TaskQueue;
+import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.core.forwarding.InterestFilter;
 import io.stanchion.gateway.core.forwarding.LinkPeer;
@@ -15,6 +18,7 @@ import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.proto.Login;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +84,11 @@ public final class LinkBinding {
         @Override
         public boolean isWritable() {
             return windows.isWritable() && (nameOnWire != null || link.isWritable());
+        }
+
+        @Override
+        public boolean hasRoomForResponses() {
+            return windows.hasRoomForResponses();
         }
 
         @Override
@@ -193,5 +202,17 @@ public final class LinkBinding {
             link.release(chargedBytes);
             chargedBytes = 0;
         });
+    }
+
+    /** Event loop: the link has ended. Removing its interest can take seconds, so it runs in the turns of the account. Completes after that. */
+    CompletableFuture<Void> closeInTurns() {
+        isClosed = true;
+        TimeShare share =
+                link.loopContext().account(accountLink.account().name()).cleanup();
+        TaskQueue removals = new TaskQueue(share, Backpressure.Policy.NEVER);
+        accountLink.close(removals::add);
+        CompletableFuture<Void> removed = new CompletableFuture<>();
+        removals.execute(() -> removed.complete(null));
+        return removed;
     }
 }

@@ -48,6 +48,7 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
     final JetStreamService service;
     final List<CommandProto> commands = new ArrayList<>();
     final List<StreamPublication> publications = new ArrayList<>();
+    final Queue<Runnable> timers = new ArrayDeque<>();
     final List<LeaderRequest> calls = new ArrayList<>();
 
     /** Headers and payload, with apostrophes for quotation marks. */
@@ -67,7 +68,10 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
                 router,
                 this,
                 this,
-                (delayMillis, task) -> () -> {},
+                (delayMillis, task) -> {
+                    timers.add(task);
+                    return () -> timers.remove(task);
+                },
                 () -> JetStreamSettings.newBuilder()
                         .setEnabled(true)
                         .setDomain("hub")

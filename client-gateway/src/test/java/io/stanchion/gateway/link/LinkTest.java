@@ -15,6 +15,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.SendWindows;
+import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.net.LeakDetectorExtension;
 import io.stanchion.gateway.security.Authenticator;
@@ -299,6 +300,35 @@ class LinkTest {
         peer.say("LS+ a.b");
         peer.close();
         await().until(() -> takenBytes() == 0);
+    }
+
+    @Test
+    void shouldRemoveTheInterestOfAClosedLinkInTurnsAndChargeItUntilThen() throws Exception {
+        start(LIMITS, NO_TIMEOUTS);
+        RawPeer peer = subscriber("{}", "a.1");
+        peer.say("LS+ a.2", "LS+ a.3");
+        peer.roundTrip();
+        Link link = node.nextAccepted().link;
+        AtomicInteger removed = new AtomicInteger();
+        CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
+        var unused = node.router.listen((pattern, group, login, origin, count) -> {
+            if (count == 0 && removed.incrementAndGet() == 1) {
+                link.loopContext().tryExecute(() -> wasInterrupted.complete(removed.get() == 1 && takenBytes() > 0));
+                useUpATurn();
+            }
+        });
+
+        peer.close();
+
+        assertThat(result(wasInterrupted)).isTrue();
+        await().until(() -> removed.get() == 3 && takenBytes() == 0);
+    }
+
+    private static void useUpATurn() {
+        long begin = System.nanoTime();
+        while (System.nanoTime() - begin <= TimeShare.TURN_NANOS) {
+            Thread.onSpinWait();
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.proto.Login;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,7 +144,7 @@ public final class AccountLink implements AutoCloseable {
         if (isClosed || !ForwardingTable.allows(kind(), Scope.IMPORT)) {
             return;
         }
-        imports.forEach(ImportedStreamLink::close);
+        imports.forEach(imported -> imported.close(Runnable::run));
         imports = account.streams().stream()
                 .map(stream -> new ImportedStreamLink(stream, kind(), peer))
                 .toList();
@@ -156,11 +157,16 @@ public final class AccountLink implements AutoCloseable {
 
     /** Ends the announcements, and forgets the interest of the other server. Idempotent. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        close(Runnable::run);
+    }
+
+    /** Like {@link #close()}, but removes each announcement of the other server in a task of its own. No message is routed to them meanwhile. */
+    public synchronized void close(Executor removals) {
         isClosed = true;
         account.detach(this);
-        link.close();
-        imports.forEach(ImportedStreamLink::close);
+        link.close(removals);
+        imports.forEach(imported -> imported.close(removals));
         imports = List.of();
         reportedBytes = 0;
     }

@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +53,8 @@ final class ImportedStreamLink implements LinkPeer {
         return inExporter.interestBytes();
     }
 
-    void close() {
-        inExporter.close();
+    void close(Executor removals) {
+        inExporter.close(removals);
     }
 
     @Override
@@ -69,6 +70,11 @@ final class ImportedStreamLink implements LinkPeer {
     @Override
     public boolean isWritable() {
         return peer.isWritable();
+    }
+
+    @Override
+    public boolean hasRoomForResponses() {
+        return peer.hasRoomForResponses();
     }
 
     @Override

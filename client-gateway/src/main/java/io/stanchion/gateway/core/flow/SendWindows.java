@@ -88,6 +88,11 @@ public final class SendWindows {
         public boolean isWritable() {
             return !deliveries.exceeds(2) && !plain.exceeds(2 * FULL_FACTOR) && !isSilent.getAsBoolean();
         }
+
+        @Override
+        public boolean hasRoomForResponses() {
+            return !plain.pausesAt(FULL_FACTOR);
+        }
     }
 
     /** Counts bytes from when they are queued until their receipt. */

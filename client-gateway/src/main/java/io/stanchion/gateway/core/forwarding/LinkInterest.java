@@ -40,6 +40,11 @@ public final class LinkInterest {
         public boolean isWritable() {
             return path.isWritable();
         }
+
+        @Override
+        public boolean hasRoomForResponses() {
+            return path.hasRoomForResponses();
+        }
     }
 
     /**

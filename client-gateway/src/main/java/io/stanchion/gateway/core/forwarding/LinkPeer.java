@@ -20,6 +20,9 @@ public interface LinkPeer {
     /** False while the backlog of the link is so large that publishers should apply back-pressure. */
     boolean isWritable();
 
+    /** See {@link NextHop.Path#hasRoomForResponses}. */
+    boolean hasRoomForResponses();
+
     /** Of several other clusters with members of a queue group, the cluster with the lowest value gets the message. */
     long roundTripNanos();
 }

@@ -23,6 +23,11 @@ public interface NextHop {
         default boolean isWritable() {
             return true;
         }
+
+        /** False while queries should wait whose responses would use this connection. True after its end. */
+        default boolean hasRoomForResponses() {
+            return true;
+        }
     }
 
     /** See {@link LinkPeer#accepts}. */

@@ -75,7 +75,7 @@ final class Destinations {
             @Nullable Recipient recipient) {
         for (Interests interests : patterns) {
             for (LinkInterest each : candidates.apply(interests.links())) {
-                if (each.receivesFor(recipient)) {
+                if (each.receivesFor(recipient) && each.next().path() != null) {
                     return each;
                 }
             }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -181,12 +182,17 @@ public final class RouterLink implements AutoCloseable {
 
     /** Ends the announcements, and forgets the interest of the other server. Idempotent. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        close(Runnable::run);
+    }
+
+    /** Like {@link #close()}, but removes each announcement of the other server in a task of its own. No message is routed to them meanwhile. */
+    public synchronized void close(Executor removals) {
         isClosed = true;
         if (view != null) {
             table.remove(view);
         }
-        weights.keySet().forEach(key -> set(key, 0));
+        weights.keySet().forEach(key -> removals.execute(() -> set(key, 0)));
         weights.clear();
         interestBytes = 0;
     }
@@ -209,6 +215,11 @@ public final class RouterLink implements AutoCloseable {
                 @Override
                 public boolean isWritable() {
                     return peer.isWritable();
+                }
+
+                @Override
+                public boolean hasRoomForResponses() {
+                    return peer.hasRoomForResponses();
                 }
             };
         }

@@ -89,6 +89,11 @@ final class RecordingLink implements LinkPeer, LinkInterestListener {
     }
 
     @Override
+    public boolean hasRoomForResponses() {
+        return true;
+    }
+
+    @Override
     public long roundTripNanos() {
         return roundTripNanos;
     }

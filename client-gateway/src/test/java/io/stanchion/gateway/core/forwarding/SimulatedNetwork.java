@@ -213,6 +213,11 @@ final class SimulatedNetwork {
         }
 
         @Override
+        public boolean hasRoomForResponses() {
+            return true;
+        }
+
+        @Override
         public long roundTripNanos() {
             return roundTripNanos;
         }

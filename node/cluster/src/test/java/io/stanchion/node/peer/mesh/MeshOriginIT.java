@@ -97,6 +97,11 @@ class MeshOriginIT {
         }
 
         @Override
+        public boolean hasRoomForResponses() {
+            return true;
+        }
+
+        @Override
         public long roundTripNanos() {
             return 0;
         }

@@ -1,0 +1,119 @@
+package io.stanchion.gateway.jetstream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.flow.SendWindows;
+import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.forwarding.LinkPeer;
+import io.stanchion.gateway.core.router.RouterLink;
+import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.jetstream.StoredMessage;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class QueryPacerTest {
+    private static final String DIRECT_GET = "$JS.API.DIRECT.GET.S";
+    private static final int WINDOW_BYTES = 1_000;
+
+    private final JetStreamFixture js = new JetStreamFixture();
+    private final Leaf far = new Leaf("far");
+    private int answered;
+
+    /** A leaf node that subscribes to an inbox, and reads only when the test says so. */
+    private final class Leaf implements LinkPeer {
+        final SendWindows windows = new SendWindows(64 * WINDOW_BYTES, WINDOW_BYTES, () -> false);
+        int received;
+
+        Leaf(String inbox) {
+            new RouterLink(js.router, Hop.LEAF, inbox, JetStreamFixture.ROOT.login(), this)
+                    .onInterest(Subject.of(inbox), null, "", 1);
+        }
+
+        @Override
+        public boolean accepts(Message message) {
+            return windows.of("A").plain().hasRoom();
+        }
+
+        @Override
+        public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
+            windows.of("A").plain().add(message.content().readableBytes());
+            received++;
+        }
+
+        @Override
+        public boolean isWritable() {
+            return windows.of("A").isWritable();
+        }
+
+        @Override
+        public boolean hasRoomForResponses() {
+            return windows.of("A").hasRoomForResponses();
+        }
+
+        @Override
+        public long roundTripNanos() {
+            return 0;
+        }
+    }
+
+    private void get(String subject, String inbox, int times) {
+        for (int i = 0; i < times; i++) {
+            js.send(JetStreamFixture.ROOT, subject, inbox, "", "{'seq':1}");
+        }
+        answerCalls();
+    }
+
+    private void answerCalls() {
+        for (; answered < js.calls.size(); answered++) {
+            js.replied(QueryReply.newBuilder()
+                    .setMessage(StoredMessage.newBuilder().setData(ByteString.copyFrom(new byte[WINDOW_BYTES]))));
+        }
+    }
+
+    private void poll() {
+        js.timers.remove().run();
+        answerCalls();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DIRECT_GET, "$JS.API.STREAM.MSG.GET.S"})
+    void shouldAnswerNoFasterThanTheOtherServerReads(String subject) {
+        get(subject, "far", 200);
+        assertThat(far.received).isLessThan(QueryPacer.RUNNING_MAX + 4);
+
+        while (!js.timers.isEmpty()) {
+            far.windows.of("A").plain().release(far.windows.bytes());
+            poll();
+        }
+
+        assertThat(far.received).isEqualTo(200);
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldAnswerOtherInboxesMeanwhile() {
+        Leaf other = new Leaf("other");
+        get(DIRECT_GET, "far", 200);
+
+        get(DIRECT_GET, "other", 1);
+        get(DIRECT_GET, JetStreamFixture.INBOX, 1);
+
+        assertThat(other.received).isOne();
+        assertThat(js.answers).hasSize(1);
+    }
+
+    @Test
+    void shouldNotWaitForAConnectionThatHasEnded() {
+        get(DIRECT_GET, "far", 200);
+
+        far.windows.close();
+        poll();
+
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+}
