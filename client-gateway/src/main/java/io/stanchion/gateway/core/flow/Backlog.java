@@ -12,4 +12,9 @@ public interface Backlog {
     default boolean isOverdue() {
         return false;
     }
+
+    /** If true, one account decides how fast it is read. */
+    default boolean isOfLeafLink() {
+        return false;
+    }
 }

@@ -24,6 +24,9 @@ public final class Backpressure {
     /** A job learns of a backlog only by adding to it, and 500 connections could add 1 MB each. So larger messages wait for all full backlogs. */
     private static final int SMALL_MESSAGE_BYTES_MAX = 4 << 10;
 
+    /** A leaf node may slow a shared link to only 64 MB per second. The queue of the other server, 64 MB by default, is then read in a second. */
+    private static final int LEAF_RATE_FACTOR = 8;
+
     private Policy policy;
 
     /** Null while there are none, which saves memory for most connections. */
@@ -87,10 +90,10 @@ public final class Backpressure {
         }
     }
 
-    /** Any thread: the caller has sent to a connection that is nearly a slow consumer. */
+    /** Any thread: the caller has sent to a connection that is nearly a slow consumer. As in nats-server, a shared link does not wait for it. */
     public static void onSlowSubscriber(int bytes) {
         Job job = Job.running();
-        if (job != null) {
+        if (job != null && job.backpressure().policy != Policy.SHARED_LINK) {
             job.backpressure().addSlow(bytes);
         }
     }
@@ -131,7 +134,7 @@ public final class Backpressure {
                 sinceNanos = share.nanoTime();
             }
             congested.add(backlog);
-            addedBytes += bytes;
+            addedBytes += policy == Policy.SHARED_LINK && backlog.isOfLeafLink() ? bytes / LEAF_RATE_FACTOR : bytes;
             if (backlog.isFull()) {
                 share.onFull(backlog);
             }

@@ -43,7 +43,7 @@ public final class SendWindows {
         this(bytesMax, windowBytes, isSilent, Long.MAX_VALUE, () -> 0);
     }
 
-    /** @param overdueNanos how long the receiver may be behind until a window is {@link Backlog#isOverdue overdue} */
+    /** @param overdueNanos how long a leaf node may be behind until a window is {@link Backlog#isOverdue overdue}; otherwise {@code Long.MAX_VALUE} */
     public SendWindows(
             long bytesMax, long windowBytes, BooleanSupplier isSilent, long overdueNanos, LongSupplier nanoTime) {
         this.overdueNanos = overdueNanos;
@@ -158,6 +158,11 @@ public final class SendWindows {
         @Override
         public boolean isFull() {
             return pausesAt(totalBytes.get() > bytesMax / 2 ? 1 : FULL_FACTOR) && !isOverdue();
+        }
+
+        @Override
+        public boolean isOfLeafLink() {
+            return overdueNanos != Long.MAX_VALUE;
         }
 
         @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,7 +41,29 @@ class BackpressureTest {
     @ParameterizedTest
     @CsvSource({"CLIENT, 8", "SERVER, 16", "SHARED_LINK, 70", "NEVER, 100"})
     void shouldStopAClientButOnlySlowAServerDown(Backpressure.Policy policy, int sent) {
-        assertThat(flood(policy, 1_000, this::send)).isEqualTo(sent);
+        SendWindows toPeer = new SendWindows(64L * WINDOW_BYTES, WINDOW_BYTES, () -> false);
+
+        flood(policy, 1_000, () -> toPeer.of("eve").plain().add(MESSAGE_BYTES));
+
+        assertThat(toPeer.bytes() / MESSAGE_BYTES).isEqualTo(sent);
+    }
+
+    @Test
+    void shouldNotLetALeafNodeSlowASharedLinkBelow64MegabytesPerSecond() {
+        assertThat(flood(Backpressure.Policy.SHARED_LINK, 125, this::send)).isBetween(64L, 80L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVER, 1", "SHARED_LINK, 100"})
+    void shouldNotPauseASharedLinkForASlowSubscriber(Backpressure.Policy policy, int sent) {
+        AtomicInteger count = new AtomicInteger();
+
+        flood(policy, 0, () -> {
+            count.incrementAndGet();
+            Backpressure.onSlowSubscriber(MESSAGE_BYTES);
+        });
+
+        assertThat(count).hasValue(sent);
     }
 
     @Test
