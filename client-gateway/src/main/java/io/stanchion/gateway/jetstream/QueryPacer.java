@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class QueryPacer implements Backlog {
-    /** The responses to this many queries fit into the account's share of a queue. */
-    static final int RUNNING_MAX = 16;
+    /** Each may add 1 MB to a queue, in which the messages of other accounts wait behind it. */
+    static final int RUNNING_MAX = 8;
 
     /** The heap that a waiting query takes besides its subjects and its body. */
     static final int OVERHEAD_BYTES = 1024;
