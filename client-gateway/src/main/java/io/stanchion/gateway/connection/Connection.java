@@ -378,16 +378,6 @@ public final class Connection implements BufferHolder, LargeInput.Source {
         }
     }
 
-    /** Any thread: whether input that was read waits for the turn of its account, or for a backlog. */
-    public boolean hasWaitingInput() {
-        return readThrottle.isWaitingForTurn();
-    }
-
-    /** Any thread: the input waits for no backlog any more. */
-    public void disableBackpressure() {
-        loopContext.tryExecute(readThrottle.job()::disableBackpressure);
-    }
-
     /** Any thread: closes the connection after flushing its pending output. */
     public void closeFromServer(CloseReason reason) {
         loopContext.tryExecute(() -> {

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The open and the recently closed connections of a gateway, for monitoring. Thread-safe. */
+/** The open and the recently closed connections of a gateway, for monitoring and administration. Thread-safe. */
 public final class ConnectionDirectory {
     private static final int CLOSED_MAX = 10_000;
     private static final long LOOP_MILLIS = 1_000;
@@ -67,6 +67,16 @@ public final class ConnectionDirectory {
     /** Asks a client to reconnect to another node. Returns its status; null if there is no such client. */
     public @Nullable ConnectionStatus sendLameDuckInfo(long connectionId) {
         return withConnection(connectionId, connection -> connection.updater().sendLameDuckInfo());
+    }
+
+    /** Whether input that was read from a client waits for the turn of its account, or for a backlog. */
+    public boolean hasWaitingInput() {
+        return open.values().stream().anyMatch(client -> client.updater().hasWaitingInput());
+    }
+
+    /** Lets the present clients fill the queues to other nodes and servers beyond their send windows. */
+    public void disableBackpressure() {
+        open.values().forEach(client -> client.updater().disableBackpressure());
     }
 
     private @Nullable ConnectionStatus withConnection(long connectionId, Consumer<Connection> what) {

@@ -133,4 +133,14 @@ final class ConnectionUpdater {
             subscriptions.onPermissionsChanged();
         }
     }
+
+    /** Any thread. */
+    boolean hasWaitingInput() {
+        return readThrottle.isWaitingForTurn();
+    }
+
+    /** Any thread: the node is stopping, so the input waits for no backlog any more. */
+    void disableBackpressure() {
+        loopContext.tryExecute(readThrottle.job()::disableBackpressure);
+    }
 }

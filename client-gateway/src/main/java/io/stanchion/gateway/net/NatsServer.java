@@ -402,16 +402,6 @@ public final class NatsServer implements AutoCloseable {
         state.connections().forEach(connection -> connection.closeGracefully(CloseReason.SERVER_SHUTDOWN));
     }
 
-    /** Whether {@link #close} would discard input that was read from a client. */
-    public boolean hasWaitingInput() {
-        return state.connections().stream().anyMatch(Connection::hasWaitingInput);
-    }
-
-    /** Lets the present clients fill the queues to other nodes and servers beyond their send windows. */
-    public void disableBackpressure() {
-        state.connections().forEach(Connection::disableBackpressure);
-    }
-
     /** Spreads the disconnects over time, so that the clients do not all connect to the other nodes at once. */
     @FunctionalInterface
     public interface Throttle {

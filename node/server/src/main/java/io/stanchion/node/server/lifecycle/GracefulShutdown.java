@@ -97,10 +97,10 @@ public final class GracefulShutdown {
         while (!isDrained(anyElsewhere)) {
             long now = drainDeadline.nowNanos();
             led = canStore.getAsBoolean() ? now : led;
-            busy = parkedBytes.getAsLong() > 0 || gateway.hasWaitingInput() ? now : busy;
+            busy = parkedBytes.getAsLong() > 0 || gateway.connections().hasWaitingInput() ? now : busy;
             if (hasBackpressure && isOver(now - begin, BACKPRESSURE_MILLIS_MAX)) {
                 hasBackpressure = false;
-                gateway.disableBackpressure();
+                gateway.connections().disableBackpressure();
             }
             if (!anyElsewhere && isOver(now - busy, SILENT_MILLIS_MAX)) {
                 return; // the gateway still writes what slow clients have not read yet when it is closed

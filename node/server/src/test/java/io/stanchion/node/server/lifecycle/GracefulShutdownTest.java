@@ -70,7 +70,7 @@ class GracefulShutdownTest {
                 return true;
             });
             client.getOutputStream().write("PUB far 0\r\n\r\n".repeat(3).getBytes(StandardCharsets.US_ASCII));
-            await().until(() -> published.get() == 1 && gateway.hasWaitingInput());
+            await().until(() -> published.get() == 1 && gateway.connections().hasWaitingInput());
 
             new GracefulShutdown(() -> {}, gateway, () -> 0, () -> true, () -> true, 500)
                     .run(DrainDeadline.shortened(new LameDuck(0, 0)));
