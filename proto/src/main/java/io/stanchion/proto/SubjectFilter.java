@@ -2,6 +2,8 @@ package io.stanchion.proto;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -147,6 +149,10 @@ public final class SubjectFilter {
 
     /** As {@link #overlap(String, String)}, for UTF-8. */
     public static boolean overlap(ByteString one, ByteString other) {
+        return overlap(one, other, at -> tokenEnd(other, at));
+    }
+
+    private static boolean overlap(ByteString one, ByteString other, IntUnaryOperator otherTokenEnd) {
         int at = 0;
         int otherAt = 0;
         while (at <= one.size() && otherAt <= other.size()) {
@@ -158,9 +164,18 @@ public final class SubjectFilter {
                 return false;
             }
             at = tokenEnd(one, at) + 1;
-            otherAt = tokenEnd(other, otherAt) + 1;
+            otherAt = otherTokenEnd.applyAsInt(otherAt) + 1;
         }
         return at > one.size() && otherAt > other.size();
+    }
+
+    /** Tests many patterns for {@link #overlap} with one subject. Each test is linear in its pattern, however long the tokens of the subject are. */
+    public static Predicate<ByteString> overlapping(ByteString subject) {
+        int[] endByStart = new int[subject.size() + 1];
+        for (int at = 0; at <= subject.size(); at = endByStart[at] + 1) {
+            endByStart[at] = tokenEnd(subject, at);
+        }
+        return pattern -> overlap(pattern, subject, at -> endByStart[at]);
     }
 
     private static int tokenEnd(ByteString text, int start) {

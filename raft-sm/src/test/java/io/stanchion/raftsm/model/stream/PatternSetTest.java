@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.proto.PatternSet;
 import io.stanchion.proto.SubjectFilter;
 import java.util.List;
@@ -35,7 +36,10 @@ class PatternSetTest {
 
             assertThat(PatternSet.of(patterns).overlapsAny(List.of(other)))
                     .as("%s and %s", patterns, other)
-                    .isEqualTo(patterns.stream().anyMatch(own -> SubjectFilter.overlap(own, other)));
+                    .isEqualTo(patterns.stream().anyMatch(own -> SubjectFilter.overlap(own, other)))
+                    .isEqualTo(patterns.stream()
+                            .map(ByteString::copyFromUtf8)
+                            .anyMatch(SubjectFilter.overlapping(ByteString.copyFromUtf8(other))));
         }
     }
 

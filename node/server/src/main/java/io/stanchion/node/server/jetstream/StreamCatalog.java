@@ -65,11 +65,11 @@ final class StreamCatalog implements AutoCloseable {
     /** The name of the stream that takes this subject; null if there is none. Takes no lock. */
     @Nullable
     String streamTaking(String account, String subject) {
-        ByteString wanted = ByteString.copyFromUtf8(subject);
+        Predicate<ByteString> takes = SubjectFilter.overlapping(ByteString.copyFromUtf8(subject));
         for (StreamConfig stream :
                 streamsByAccount.getOrDefault(account, Map.of()).values()) {
             for (int i = 0; i < stream.getSubjectsCount(); i++) {
-                if (SubjectFilter.overlap(stream.getSubjectsBytes(i), wanted)) {
+                if (takes.test(stream.getSubjectsBytes(i))) {
                     return stream.getName();
                 }
             }
