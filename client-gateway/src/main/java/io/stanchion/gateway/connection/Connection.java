@@ -160,7 +160,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     /** Any thread: the approximate size of this connection's network buffers. */
     @Override
     public long heldBytes() {
-        return outbound.bufferBytes() + incompleteBytes.get();
+        return outbound.bufferBytes() + incompleteBytes.get() + readThrottle.queuedBytes();
     }
 
     /** Any thread: aborts the connection, because the node is short of buffer memory. */

@@ -89,7 +89,7 @@ final class ConnectionUpdater {
     /** From now on, the connection uses the time of this account. */
     void moveTo(Account account) {
         LoopAccount shares = loopContext.account(account.name());
-        readThrottle.job().moveTo(shares.input());
+        readThrottle.moveTo(shares);
         writer.outbound().moveTo(shares);
         subscriptions.moveTo(shares);
     }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.connection;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
@@ -8,6 +9,7 @@ import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.order.DrainingPublishers;
 import io.stanchion.gateway.connection.order.ReconnectCoordinator;
 import io.stanchion.gateway.connection.socket.BufferHolder;
+import io.stanchion.gateway.connection.socket.DecodingQueue;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
@@ -261,6 +263,12 @@ public final class GatewayState {
     /** Called on the event loop itself. */
     public EventLoopContext loopContextOf(EventLoop loop) {
         return loopContexts.computeIfAbsent(loop, l -> new EventLoopContext(l, this));
+    }
+
+    /** Makes the TLS and WebSocket decoders of a new socket take turns. On its event loop. */
+    public void decodeInTurns(Channel socket) {
+        DecodingQueue.addTo(
+                socket, loopContextOf(socket.eventLoop()).beforeLogin().decoding());
     }
 
     /**

@@ -325,7 +325,7 @@ public final class OutboundBuffer {
     private void afterAppend(int bytes) {
         long pending = pendingBytes.getPlain() + bytes;
         pendingBytes.setOpaque(pending);
-        if (pending - batchBytes >= EAGER_FLUSH_BYTES) {
+        if (batchBytes == 0 && pending >= EAGER_FLUSH_BYTES && Job.hasTimeToCopy(EAGER_FLUSH_BYTES)) {
             writeOn();
         }
         if (!touched) {
@@ -363,13 +363,21 @@ public final class OutboundBuffer {
             return;
         }
         writing = true;
-        while (batchBytes == 0 && !disposed && (tail != null || !chunks.isEmpty())) {
+        while (canWrite()) {
             writeBatch();
+            if (canWrite() && !Job.hasTimeToCopy(BATCH_MAX_BYTES)) {
+                loopContext.markForFlush(this); // compressing or encrypting a batch can take a whole turn
+                break;
+            }
         }
         writing = false;
         if (batchBytes > 0) {
             armDeadline();
         }
+    }
+
+    private boolean canWrite() {
+        return batchBytes == 0 && !disposed && (tail != null || !chunks.isEmpty());
     }
 
     private void writeBatch() {

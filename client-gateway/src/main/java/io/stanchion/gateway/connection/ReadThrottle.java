@@ -2,9 +2,11 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.stanchion.gateway.connection.socket.DecodingQueue;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.Job;
+import io.stanchion.gateway.core.flow.LoopAccount;
 import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.wire.NatsParser;
@@ -39,6 +41,10 @@ final class ReadThrottle {
     private final EventLoopContext loopContext;
     private final GatewayState gateway;
     private final Job job;
+
+    /** Null if the socket has neither TLS nor WebSocket. */
+    private final @Nullable DecodingQueue decoding;
+
     private boolean pausedBriefly;
     private boolean waitingForService;
     private boolean held;
@@ -55,6 +61,24 @@ final class ReadThrottle {
         this.loopContext = loopContext;
         this.gateway = gateway;
         this.job = new Job(loopContext.beforeLogin().input(), Backpressure.Policy.CLIENT, this::onTurn);
+        this.decoding = DecodingQueue.takeOver(socket, this::onDecodingChanged);
+    }
+
+    void moveTo(LoopAccount account) {
+        job.moveTo(account.input());
+        if (decoding != null) {
+            decoding.moveTo(account.decoding());
+        }
+    }
+
+    /** Any thread: the input that waits to be decoded. */
+    long queuedBytes() {
+        return decoding == null ? 0 : decoding.queuedBytes();
+    }
+
+    private void onDecodingChanged() {
+        hasWaited = true;
+        apply();
     }
 
     Job job() {
@@ -108,7 +132,11 @@ final class ReadThrottle {
     }
 
     boolean isPaused() {
-        return pausedBriefly || waitingForService || held || job.isWaiting();
+        return pausedBriefly
+                || waitingForService
+                || held
+                || job.isWaiting()
+                || (decoding != null && decoding.isWaiting());
     }
 
     void hold() {

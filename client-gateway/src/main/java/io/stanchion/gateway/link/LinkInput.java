@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.socket.DecodingQueue;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.flow.Backpressure;
@@ -51,6 +52,10 @@ final class LinkInput implements LinkSink {
     private final int lineMaxBytes;
     private final Set<Pause> pauses = EnumSet.noneOf(Pause.class);
     private final Job job;
+
+    /** Null unless this is an accepted leaf link with TLS. */
+    private final @Nullable DecodingQueue decoding;
+
     private LinkParser parser;
     private int handshakeOperations;
     private boolean hasReadConnect;
@@ -82,10 +87,14 @@ final class LinkInput implements LinkSink {
                 link.loopContext().beforeLogin().input(),
                 link.protocol().namesAccount() ? Backpressure.Policy.SHARED_LINK : Backpressure.Policy.SERVER,
                 this::onTurn);
+        this.decoding = DecodingQueue.takeOver(socket, this::updateReading);
     }
 
     void moveTo(LoopAccount account) {
         job.moveTo(account.input());
+        if (decoding != null) {
+            decoding.moveTo(account.decoding());
+        }
     }
 
     private LinkParser newParser() {
@@ -191,7 +200,7 @@ final class LinkInput implements LinkSink {
         }
         parser.resume(this);
         onReadComplete();
-        socket.config().setAutoRead(!isPaused());
+        updateReading();
         if (hasEnded) {
             onEnded();
         }
@@ -200,6 +209,10 @@ final class LinkInput implements LinkSink {
     /** Whether reading may be paused for long. The job reads again within a second. */
     boolean isHeld() {
         return pauses.stream().anyMatch(reason -> reason != Pause.JOB);
+    }
+
+    private void updateReading() {
+        socket.config().setAutoRead(!isPaused() && (decoding == null || !decoding.isWaiting()));
     }
 
     private boolean isPaused() {

@@ -96,6 +96,7 @@ public final class LinkListener implements AutoCloseable {
         pipeline.addLast(new LinkSocketHandler(() -> new Link(context, protocol, socket, endpoint).open(dialects)));
         if (tls != null && protocol == LinkProtocol.LEAF) {
             TlsUpgrade.addTo(pipeline, tls);
+            context.gateway().decodeInTurns(socket);
         } else if (tls != null) {
             TlsUpgrade.addFirst(pipeline, tls);
         }

@@ -440,6 +440,7 @@ public final class NatsServer implements AutoCloseable {
         ServerTls tls = plain.port().tls();
         if (tls != null) {
             TlsUpgrade.addTo(pipeline, tls);
+            state.decodeInTurns(pipeline.channel());
         }
     }
 
@@ -467,5 +468,6 @@ public final class NatsServer implements AutoCloseable {
                 tlsMillis,
                 state.clientErrors(),
                 upgradeRequest -> new NatsSocketHandler(state, web.port(), upgradeRequest, slot));
+        state.decodeInTurns(socket);
     }
 }

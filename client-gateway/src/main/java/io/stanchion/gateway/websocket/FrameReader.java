@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +29,14 @@ public final class FrameReader extends ByteToMessageDecoder {
     /** After this many inflated bytes, the event loop serves other clients. */
     private static final int BURST_BYTES = 512 << 10;
 
+    /** Empty deflate blocks take time, but never fill a piece of output. */
+    private static final int COMPRESSED_STEP_BYTES = 16 << 10;
+
     private final FrameWriter writer;
     private final boolean mayCompress;
     private final boolean mayOmitMask;
     private @Nullable MessageInflater messageInflater;
+    private @Nullable Turns turns;
 
     // The message that is being read
     private boolean isMessageOpen;
@@ -51,10 +56,22 @@ public final class FrameReader extends ByteToMessageDecoder {
     private boolean inputEnded;
     private boolean isOver;
 
+    /** The time that an account has for decoding. */
+    public interface Turns {
+        /** After false, the socket is not read until the next turn. */
+        boolean mayContinue();
+
+        void executeLater(Runnable decode);
+    }
+
     FrameReader(FrameWriter writer, boolean mayCompress, boolean mayOmitMask) {
         this.writer = writer;
         this.mayCompress = mayCompress;
         this.mayOmitMask = mayOmitMask;
+    }
+
+    public void decodeIn(Turns ofAccount) {
+        turns = ofAccount;
     }
 
     /** One byte of an incomplete header keeps the whole buffer in which it has arrived. */
@@ -71,7 +88,7 @@ public final class FrameReader extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         // A lost connection cannot resume later. Only compressed messages are dropped then, because they could be huge.
         isHeld = !isOver
-                && !context.channel().config().isAutoRead()
+                && (!context.channel().config().isAutoRead() || (turns != null && !turns.mayContinue()))
                 && (isCompressed || context.channel().isActive());
         if (isHeld) {
             return;
@@ -169,7 +186,7 @@ public final class FrameReader extends ByteToMessageDecoder {
         unmask(in, clearBytes, length);
         if (isCompressed) {
             int start = in.readerIndex();
-            ByteBuf inflated = inflate(in, length);
+            ByteBuf inflated = inflate(in, Math.min(length, COMPRESSED_STEP_BYTES));
             out.add(inflated);
             burst += inflated.readableBytes();
             int used = in.readerIndex() - start;
@@ -232,12 +249,23 @@ public final class FrameReader extends ByteToMessageDecoder {
         }
     }
 
+    /** Netty's decoder would read on after a read without output, although reading is paused. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        if (isHeld) {
+            context.fireChannelReadComplete();
+        } else {
+            super.channelReadComplete(context);
+        }
+    }
+
     /** Called when reading starts or resumes. */
     private void onRead(ChannelHandlerContext context) {
         if (isHeld && !isResuming) {
             isResuming = true;
             // Deferred, because the client's handler may still be in the middle of resuming.
-            context.executor().execute(() -> resume(context));
+            Executor later = turns == null ? context.executor() : turns::executeLater;
+            later.execute(() -> resume(context));
         }
     }
 

@@ -108,7 +108,7 @@ public final class FrameWriter extends ChannelOutboundHandlerAdapter {
      * that sends PINGs and does not read would fill the memory.
      */
     void pong(ByteBuf payload) {
-        if (isOver || context == null) {
+        if (isOver || context == null || !context.channel().isActive()) {
             return;
         }
         dropNextPong();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
@@ -215,6 +217,27 @@ class FlowControlTest {
                 .hasSize(101)
                 .satisfies(parts -> assertThat(parts[100]).endsWith("PONG\r\n"));
         assertThat(loopContext.queuedDeliveries()).isZero();
+    }
+
+    @Test
+    void shouldWriteABacklogInTurnsIfEncodingIsSlow() {
+        EmbeddedChannel subscriber = connect("eve");
+        IntStream.range(0, 100).forEach(sid -> write(subscriber, "SUB slow.* " + sid + "\r\n"));
+        subscriber.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {
+                nanos += TimeShare.TURN_NANOS;
+                published.add("batch");
+                context.flush();
+            }
+        });
+
+        write(subscriber, publish("slow.eve", MESSAGE_BYTES) + "PING\r\n");
+        write(connect("ann"), publish("slow.ann", 0).repeat(4));
+        iterate(20);
+
+        assertThat(published.lastIndexOf("slow.ann")).isLessThan(published.lastIndexOf("batch"));
+        assertThat(read(subscriber).split("MSG slow.eve", -1).length).isEqualTo(101);
     }
 
     @Test

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.stanchion.gateway.connection.socket.DecodingQueue;
+import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.websocket.HandshakeRules.Cookies;
 import io.stanchion.testkit.SeededTest;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -199,6 +203,36 @@ class FramesTest {
             assertThat(client.events())
                     .contains(FrameBurst.INSTANCE) // so that the connection pauses, and other clients are served
                     .endsWith(ChannelInputShutdownEvent.INSTANCE);
+        }
+    }
+
+    @Test
+    void shouldDecodeInTurnsAndReportTheEndOfTheInputLast() throws Exception {
+        EmbeddedChannel loop = new EmbeddedChannel();
+        AtomicLong nanos = new AtomicLong();
+        ByteArrayOutputStream input = new ByteArrayOutputStream();
+        for (int i = 0; i < 5_000; i++) {
+            input.writeBytes(frame(LAST | BINARY, ""));
+        }
+        input.writeBytes(frame(LAST | BINARY, "last"));
+        try (WebSocketClient client = connected()) {
+            EmbeddedChannel socket = client.socket();
+            DecodingQueue.addTo(
+                    socket, new TimeShare(loop.eventLoop(), () -> nanos.addAndGet(TimeShare.TURN_NANOS / 100)));
+            DecodingQueue queue = socket.pipeline().get(DecodingQueue.class);
+            DecodingQueue.takeOver(socket, () -> socket.config().setAutoRead(!queue.isWaiting()));
+
+            client.say(input.toByteArray());
+            socket.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+            assertThat(socket.config().isAutoRead()).isFalse();
+            assertThat(client.received()).isEmpty();
+
+            for (int turn = 0; turn < 1_000 && client.events().isEmpty(); turn++) {
+                loop.runPendingTasks();
+            }
+            assertThat(client.received()).isEqualTo("last");
+            assertThat(client.events()).containsExactly(ChannelInputShutdownEvent.INSTANCE);
+            assertThat(queue.queuedBytes()).isZero();
         }
     }
 }

@@ -14,15 +14,22 @@ public final class LoopAccount implements Backlog {
 
     private static final int FULL_DELIVERIES = 4 * CONGESTED_DELIVERIES;
 
+    private final TimeShare decoding;
     private final TimeShare input;
     private final TimeShare output;
     private final TimeShare cleanup;
     private final AtomicInteger queuedDeliveries = new AtomicInteger();
 
     public LoopAccount(ScheduledExecutorService loop, LongSupplier nanoTime) {
+        this.decoding = new TimeShare(loop, nanoTime);
         this.input = new TimeShare(loop, nanoTime);
         this.output = new TimeShare(loop, nanoTime);
         this.cleanup = new TimeShare(loop, nanoTime);
+    }
+
+    /** For TLS and WebSocket. It includes the time of the operations that run at once. */
+    public TimeShare decoding() {
+        return decoding;
     }
 
     public TimeShare input() {
