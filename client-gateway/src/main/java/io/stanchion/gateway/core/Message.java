@@ -55,6 +55,11 @@ public record Message(
         return recipient != null && recipient.isPrivate();
     }
 
+    /** See {@link ImportingSender#importer}; empty unless this is a request from another account. */
+    public String importer() {
+        return sender instanceof ImportingSender importing ? importing.importer() : "";
+    }
+
     /** The same message with other subjects. It shares the content. */
     public Message withSubjects(Subject otherSubject, @Nullable Subject otherReply) {
         return new Message(otherSubject, otherReply, headerBytes, content, term, sender, recipient);

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.ImportingSender;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.LinkSender;
 import io.stanchion.gateway.core.Message;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * clients. Thread-safe.
  */
 final class ImportedService implements Subscriber, AutoCloseable {
+    private final String importerName;
     private final Router importer;
     private final Router exporter;
     private final SubjectMapping there;
@@ -36,9 +38,12 @@ final class ImportedService implements Subscriber, AutoCloseable {
      *
      * @param path the path by which the request arrived
      */
-    record Requester(Sender client, ImportPath path) implements Sender {
-        static Requester of(Sender sender, ImportPath path) {
-            return new Requester(sender instanceof Requester before ? before.client : sender, path);
+    record Requester(Sender client, ImportPath path, String importer) implements ImportingSender {
+        /** In a chain of imports, the first account remains the importer. */
+        static Requester of(Sender sender, ImportPath path, String importer) {
+            return sender instanceof Requester before
+                    ? new Requester(before.client, path, before.importer.isEmpty() ? importer : before.importer)
+                    : new Requester(sender, path, importer);
         }
 
         @Override
@@ -76,7 +81,13 @@ final class ImportedService implements Subscriber, AutoCloseable {
     }
 
     ImportedService(
-            Import definition, Router importer, Router exporter, Supplier<Charge> newCharge, LongSupplier nanoTime) {
+            Import definition,
+            String importerName,
+            Router importer,
+            Router exporter,
+            Supplier<Charge> newCharge,
+            LongSupplier nanoTime) {
+        this.importerName = importerName;
         this.importer = importer;
         this.exporter = exporter;
         this.there = definition.mapping().reversed();
@@ -108,7 +119,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
         if (request.headerBytes() > ChunkedBuffer.SMALL_BYTES_MAX) {
             return false; // rewriting them would take several times their size
         }
-        Requester requester = Requester.of(sender, path);
+        Requester requester = Requester.of(sender, path, importerName);
         Subject reply = request.reply();
         Subject crossing = reply == null ? null : replies.open(reply);
         Message passedOn = passedOn(request, crossing, requester);

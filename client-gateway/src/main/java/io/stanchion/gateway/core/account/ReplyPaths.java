@@ -131,14 +131,14 @@ final class ReplyPaths implements AutoCloseable {
             if (hops == null) {
                 return false;
             }
-            sender = ImportedService.Requester.of(sender, hops);
+            sender = ImportedService.Requester.of(sender, hops, "");
         }
         Subject reply = answer.reply();
         Subject back = reply == null ? null : replyInImporter(reply);
         Recipient recipient = answer.recipient() == null ? null : Recipient.ofJetStream(Login.FOREIGN, false);
         Message returned =
                 new Message(path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient);
-        return Backpressure.tryExport(() -> here.publish(returned));
+        return Backpressure.tryExport(() -> here.publishOrQueue(returned));
     }
 
     /** Clients read the sequences from the ack subject of a pulled message, so it stays. As with nats-server, acks need an import of their own. */

@@ -121,6 +121,10 @@ public final class Backpressure {
         }
     }
 
+    boolean isExporting() {
+        return isExporting;
+    }
+
     private void addSlow(int bytes) {
         slowMessageBytes = Math.max(slowMessageBytes, bytes);
     }

@@ -1,6 +1,8 @@
 package io.stanchion.gateway.core.flow;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Publishes the messages of the cluster itself that are expensive to route. A client chooses its inbox, and may subscribe to it 50 000 times. Each
  * PubAck or delivery would then take milliseconds on a thread that all accounts need, so the thread {@code fan-out} takes over. The messages of
- * one subject keep their order. One for each router; thread-safe.
+ * one subject keep their order. The same holds for messages from an exporting account. One for each router; thread-safe.
  */
 public final class FanOutQueue {
     private static final Logger log = LoggerFactory.getLogger(FanOutQueue.class);
@@ -36,14 +38,9 @@ public final class FanOutQueue {
     /** A router does not know the name of its account. */
     private final String account = Long.toString(NUMBERS.incrementAndGet());
 
-    private final Consumer<Message> publish;
     private final Map<Subject, Integer> queuedBySubject = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean isDropLogged = new AtomicBoolean();
-
-    public FanOutQueue(Consumer<Message> publish) {
-        this.publish = publish;
-    }
 
     /** If true, the next message with this subject must be queued too. */
     public boolean contains(Subject subject) {
@@ -54,25 +51,45 @@ public final class FanOutQueue {
         return bytes.get() < WRITABLE_BYTES_MAX;
     }
 
-    public void add(Message message) {
+    public void add(Message message, Consumer<Message> publish) {
         if (bytes.get() >= BYTES_MAX) {
             if (!isDropLogged.getAndSet(true)) {
                 log.warn(
-                        "dropping responses and deliveries, because their subjects match too many subscriptions; use fewer subject={}",
+                        "dropping responses, deliveries and imported messages, because their subjects match too many subscriptions; use fewer subject={}",
                         message.subject());
             }
             return;
         }
-        ByteBuf content = message.content().retain();
+        Message kept = keep(message);
+        ByteBuf content = kept.content();
+        Subject reply = message.reply();
         long size = OVERHEAD_BYTES
                 + message.subject().length()
+                + (reply == null ? 0 : reply.length())
                 + (ChunkedBuffer.isChunked(content) ? 0L : content.readableBytes());
         bytes.addAndGet(size);
         queuedBySubject.merge(message.subject(), 1, Integer::sum);
-        THREAD.execute(account, () -> publishQueued(message, size));
+        THREAD.execute(account, () -> publishQueued(kept, size, publish));
+        if (message.sender() != null && !isWritable()) {
+            Backpressure.onSlowSubscriber((int) size);
+        }
     }
 
-    private void publishQueued(Message message, long size) {
+    /** The message of a client is copied, because a slice would keep the whole buffer in which it has arrived. */
+    private static Message keep(Message message) {
+        ByteBuf content = message.content();
+        boolean isShared = message.sender() == null || ChunkedBuffer.isChunked(content);
+        return new Message(
+                message.subject(),
+                message.reply(),
+                message.headerBytes(),
+                isShared ? content.retain() : Unpooled.wrappedBuffer(ByteBufUtil.getBytes(content)),
+                message.term(),
+                message.sender(),
+                message.recipient());
+    }
+
+    private void publishQueued(Message message, long size, Consumer<Message> publish) {
         try {
             publish.accept(message);
         } finally {

@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
  * Divides the queue to another node or server between the accounts. Each account has a small window, beyond which its publishers wait. So the
  * queue stays short, and can keep its order. Thread-safe.
  *
- * <p>The deliveries of a leader have a window of their own, so that they and the plain messages of their account cannot starve each other.
+ * <p>The deliveries of a leader have a window of their own, so that they and the plain messages of their account cannot starve each other. So
+ * have the requests of each account that imports a service.
  */
 public final class SendWindows {
     /** The heap that a queued item takes besides its bytes. */
@@ -67,10 +68,11 @@ public final class SendWindows {
     public final class OfAccount implements NextHop.Path {
         private final Window plain = new Window();
         private final Window deliveries = new Window();
+        private final Map<String, Window> byImporter = new ConcurrentHashMap<>();
 
         private OfAccount() {}
 
-        /** For interest, and for all messages but the deliveries of a leader. */
+        /** For interest, and for all messages but the deliveries of a leader and the requests of importers. */
         public Window plain() {
             return plain;
         }
@@ -80,7 +82,15 @@ public final class SendWindows {
         }
 
         public Window windowOf(Message message) {
-            return message.term() == null ? plain : deliveries;
+            return windowOf(message.term() != null, message.importer());
+        }
+
+        /** @param importer see {@link Message#importer} */
+        public Window windowOf(boolean ofDeliveries, String importer) {
+            if (!importer.isEmpty()) {
+                return byImporter.computeIfAbsent(importer, name -> new Window());
+            }
+            return ofDeliveries ? deliveries : plain;
         }
 
         /** Deliveries also wait while the receiver is silent. If they were sent, they would count as failed and end as dead letters. */

@@ -48,7 +48,7 @@ public final class Router implements MessageBus {
 
     private final InterestTable table;
     private final RoutedReplies replies;
-    private final FanOutQueue fanOut = new FanOutQueue(this::publishNow);
+    private final FanOutQueue fanOut = new FanOutQueue();
     private final LongSupplier nanoTime;
     private final Consumer<LocalInterest> onClosed;
 
@@ -105,8 +105,13 @@ public final class Router implements MessageBus {
      */
     @Override
     public boolean publish(Message message) {
-        if (message.sender() == null && isForFanOut(message.subject())) {
-            fanOut.add(message);
+        return message.sender() == null ? publishOrQueue(message) : publishNow(message);
+    }
+
+    /** Publishes for a caller whose time does not belong to this account. */
+    public boolean publishOrQueue(Message message) {
+        if (isForFanOut(message.subject())) {
+            fanOut.add(message, this::publishNow);
             return true;
         }
         return publishNow(message);
@@ -126,7 +131,7 @@ public final class Router implements MessageBus {
             return;
         }
         if (isForFanOut(page.subject())) {
-            page.forEach(fanOut::add);
+            page.forEach(message -> fanOut.add(message, this::publishNow));
             return;
         }
         Interests found = match(page.subject());
@@ -285,6 +290,10 @@ public final class Router implements MessageBus {
     /** Whether a link of this node or of another node has announced exactly this pattern. */
     public boolean isAnnouncedByLink(Subject pattern) {
         return !trie().at(pattern).links().isEmpty();
+    }
+
+    public FanOutQueue fanOut() {
+        return fanOut;
     }
 
     public StreamingGuard streaming() {

@@ -21,8 +21,10 @@ import io.stanchion.gateway.core.memory.Charge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
+import io.stanchion.testkit.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,7 +49,7 @@ class ImportedServiceTest {
         shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, answered::add);
 
         try (ImportedService imported =
-                new ImportedService(definition, shop, news, ImportedServiceTest::newCharge, System::nanoTime)) {
+                new ImportedService(definition, "SHOP", shop, news, ImportedServiceTest::newCharge, System::nanoTime)) {
             assertThat(imported.deliver(request(Subject.of("ask"), Subject.of("in"))))
                     .isTrue();
             news.publish(request(asked.get(0).reply(), null));
@@ -81,6 +83,35 @@ class ImportedServiceTest {
     }
 
     @Test
+    void shouldFillOnlyTheWindowOfTheAccountThatHasSentARequest() {
+        importAll("SHOP", "BETWEEN", List.of("a.b"));
+        importAll("BETWEEN", "NEWS", List.of("a.b"));
+        List<Message> asked = listen("NEWS");
+        SendWindows.OfAccount windows = new SendWindows(64, 1, () -> false).of("NEWS");
+        List.of("SHOP", "BETWEEN", "NEWS")
+                .forEach(name -> accounts.named(name).router().publish(request(SUBJECT, null)));
+
+        windows.windowOf(asked.get(0)).add(10);
+
+        assertThat(asked).map(each -> windows.windowOf(each).isCongested()).containsExactly(true, false, false);
+    }
+
+    @Test
+    void shouldNotRouteAReplyWithALargeFanOutOnTheThreadOfTheResponder() {
+        importAll("SHOP", "NEWS", List.of("a.b"));
+        List<Message> asked = listen("NEWS");
+        CompletableFuture<Thread> routing = new CompletableFuture<>();
+        for (int i = 0; i < 1_000; i++) {
+            shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, message -> routing.complete(Thread.currentThread()));
+        }
+        shop.publish(request(SUBJECT, Subject.of("in")));
+
+        news.publish(request(asked.get(0).reply(), null));
+
+        assertThat(routing).succeedsWithin(Timeouts.TIMEOUT).isNotEqualTo(Thread.currentThread());
+    }
+
+    @Test
     void shouldPassNoImportTwiceWhenImportsFormACycle() {
         importAll("SHOP", "NEWS", List.of(">"));
         importAll("NEWS", "SHOP", OVERLAPPING);
@@ -103,10 +134,10 @@ class ImportedServiceTest {
         shop.subscribe(Subject.of("in"), null, Scope.CLUSTER, answered::add);
         Router middle = accounts.named(between).router();
 
-        try (ImportedService out =
-                        new ImportedService(first, shop, middle, ImportedServiceTest::newCharge, System::nanoTime);
-                ImportedService back =
-                        new ImportedService(second, middle, shop, ImportedServiceTest::newCharge, System::nanoTime)) {
+        try (ImportedService out = new ImportedService(
+                        first, "SHOP", shop, middle, ImportedServiceTest::newCharge, System::nanoTime);
+                ImportedService back = new ImportedService(
+                        second, "MIDDLE", middle, shop, ImportedServiceTest::newCharge, System::nanoTime)) {
             shop.publish(request(Subject.of("first"), Subject.of("in")));
             assertThat(asked).hasSize(1);
             shop.publish(request(asked.get(0).reply(), null));

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.stanchion.gateway.core.flow.SendWindows;
 import io.stanchion.gateway.core.flow.SendWindows.Window;
 import io.stanchion.gateway.core.forwarding.NextHop;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;
 import io.stanchion.proto.peer.MeshFrame;
@@ -31,6 +32,8 @@ final class LinkQueue implements NextHop.Path {
     private static final int WINDOW_PART = 64;
 
     private static final int FRAMES_PART = 16;
+
+    private static final String ANY_IMPORTER = "*";
 
     /** Peers send a keep-alive every second. gRPC takes ten seconds to close the connection to one that is frozen or cut off. */
     static final long SILENT_NANOS_MAX = 1_500_000_000L;
@@ -67,19 +70,13 @@ final class LinkQueue implements NextHop.Path {
         return windows.of(RoutedMessages.accountName(account));
     }
 
-    private Window windowOf(String account, boolean ofDeliveries) {
-        return ofDeliveries
-                ? windowsOf(account).deliveries()
-                : windowsOf(account).plain();
-    }
-
     private static int bytesOf(MessageLite item) {
         return item.getSerializedSize() + SendWindows.ITEM_BYTES;
     }
 
     /** Returns false, and drops the message, if its account has used up its share. */
     boolean offer(RoutedMessage message) {
-        Window window = windowOf(message.getAccount(), message.getTerm() != 0);
+        Window window = windowsOf(message.getAccount()).windowOf(message.getTerm() != 0, message.getImporter());
         if (!window.hasRoom()) {
             return false;
         }
@@ -88,8 +85,13 @@ final class LinkQueue implements NextHop.Path {
     }
 
     void add(Interest changed) {
-        windowsOf(changed.getAccount()).plain().add(bytesOf(changed));
+        windowsOf(changed.getAccount()).windowOf(false, importerOf(changed)).add(bytesOf(changed));
         items.add(changed);
+    }
+
+    /** The subscriptions of importers are announced in the exporting account. They share a window, so that its publishers do not wait for them. */
+    private static String importerOf(Interest changed) {
+        return new Login(changed.getUser(), changed.getRestricted()).equals(Login.FOREIGN) ? ANY_IMPORTER : "";
     }
 
     void add(MeshFrame frame) {
@@ -145,21 +147,22 @@ final class LinkQueue implements NextHop.Path {
     private MessageLite take() {
         MessageLite taken = items.remove();
         if (taken instanceof RoutedMessage message) {
-            onTaken(message.getAccount(), message.getTerm() != 0, bytesOf(taken));
+            onTaken(message.getAccount(), message.getTerm() != 0, message.getImporter(), bytesOf(taken));
         } else if (taken instanceof Interest changed) {
-            onTaken(changed.getAccount(), false, bytesOf(taken));
+            onTaken(changed.getAccount(), false, importerOf(changed), bytesOf(taken));
         } else {
             frameBytes.addAndGet(-bytesOf(taken));
         }
         return taken;
     }
 
-    private void onTaken(String account, boolean ofDeliveries, int bytes) {
-        long awaited = windowOf(account, ofDeliveries).onSent(bytes);
+    private void onTaken(String account, boolean ofDeliveries, String importer, int bytes) {
+        long awaited = windowsOf(account).windowOf(ofDeliveries, importer).onSent(bytes);
         if (awaited > 0) {
             dueReceipts.add(Receipt.newBuilder()
                     .setAccount(account)
                     .setOfDeliveries(ofDeliveries)
+                    .setImporter(importer)
                     .setBytes(awaited)
                     .build());
         }
@@ -172,7 +175,9 @@ final class LinkQueue implements NextHop.Path {
     }
 
     void onReturned(Receipt receipt) {
-        windowOf(receipt.getAccount(), receipt.getOfDeliveries()).release(receipt.getBytes());
+        windowsOf(receipt.getAccount())
+                .windowOf(receipt.getOfDeliveries(), receipt.getImporter())
+                .release(receipt.getBytes());
     }
 
     /** Drops the items, and lets the waiting publishers go on. */

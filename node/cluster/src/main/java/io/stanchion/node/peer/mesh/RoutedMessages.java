@@ -67,6 +67,7 @@ final class RoutedMessages {
         Sender sender = message.sender();
         if (sender != null) {
             routed.setUser(userFor(message.subject(), sender))
+                    .setImporter(message.importer())
                     .setRestricted(sender.login().isRestricted());
         }
         Recipient recipient = message.recipient();
