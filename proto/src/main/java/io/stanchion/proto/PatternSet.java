@@ -2,6 +2,7 @@ package io.stanchion.proto;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,8 @@ public final class PatternSet {
     private static final long STEPS_MAX = 32_000_000;
 
     private static final int LOOKUP_STEPS = 32;
+
+    private static final Comparator<Pattern> BY_TEXT = Comparator.comparing(pattern -> pattern.text);
 
     // The numbers of the wildcards, and of all tokens that no pattern of this set has
     private static final int ONE_TOKEN = -1;
@@ -40,15 +43,16 @@ public final class PatternSet {
 
         private boolean isSorted;
 
+        /** Keeps a sorted list sorted, because a caller may search after each pattern that it adds. */
         void addLonger(Pattern pattern) {
-            longer.add(pattern);
-            isSorted = false;
+            int found = isSorted ? Collections.binarySearch(longer, pattern, BY_TEXT) : longer.size();
+            longer.add(found < 0 ? -found - 1 : found, pattern);
         }
 
         /** The order decides whether an overlap is found before the steps are used up. */
         List<Pattern> sortedLonger() {
             if (!isSorted) {
-                longer.sort(Comparator.comparing(pattern -> pattern.text));
+                longer.sort(BY_TEXT);
                 isSorted = true;
             }
             return longer;

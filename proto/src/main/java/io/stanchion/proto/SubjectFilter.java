@@ -263,12 +263,19 @@ public final class SubjectFilter {
     private static List<Pattern> withToken(List<Pattern> candidates, int at, ByteString text, int start) {
         ToIntFunction<Pattern> order =
                 pattern -> pattern.text.size() < at ? -1 : compareTokens(pattern.text, at, text, start);
-        return candidates.subList(countBelow(candidates, order, 0), countBelow(candidates, order, 1));
+        List<Pattern> rest = candidates.subList(countBelow(candidates, order, 0), candidates.size());
+        return rest.subList(0, countBelow(rest, order, 1));
     }
 
+    /** Looks at both ends first, because usually all candidates have a token or none has it. */
     private static int countBelow(List<Pattern> candidates, ToIntFunction<Pattern> order, int bound) {
-        int low = 0;
-        int high = candidates.size();
+        if (candidates.isEmpty() || order.applyAsInt(candidates.get(0)) >= bound) {
+            return 0;
+        } else if (order.applyAsInt(candidates.get(candidates.size() - 1)) < bound) {
+            return candidates.size();
+        }
+        int low = 1;
+        int high = candidates.size() - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
             if (order.applyAsInt(candidates.get(middle)) < bound) {
