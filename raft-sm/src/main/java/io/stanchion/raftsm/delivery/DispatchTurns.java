@@ -38,30 +38,26 @@ public final class DispatchTurns {
     }
 
     void serve(ChannelRange channel) {
-        sink.inTurn(accountOf(channel.consumers.firstEntry().getValue()), new ServeChannel(this, channel));
+        sink.inTurn(channel.consumers.firstEntry().getValue().account(), new ServeChannel(this, channel));
     }
 
     void serve(Dispatcher consumer) {
-        sink.inTurn(accountOf(consumer), new ServeConsumer(dispatchers, consumer.id()));
+        sink.inTurn(consumer.account(), new ServeConsumer(dispatchers, consumer.id()));
     }
 
     /** Null if the subscription is gone. */
     public @Nullable String accountOfSubscription(long subscription) {
         Member member = members.get(subscription);
-        return member == null ? null : accountOf(member.consumer);
+        return member == null ? null : member.consumer.account();
     }
 
     /** Null if no present or recent member has this inbox. */
     public @Nullable String accountOfAckInbox(String ackInbox) {
         Member member = ackInboxes.member(ackInbox);
         if (member != null) {
-            return accountOf(member.consumer);
+            return member.consumer.account();
         }
         AckInboxes.FormerEntry former = ackInboxes.formerMember(ackInbox);
         return former == null ? null : former.owner().account();
-    }
-
-    private static String accountOf(Dispatcher consumer) {
-        return consumer.state.owner().account();
     }
 }

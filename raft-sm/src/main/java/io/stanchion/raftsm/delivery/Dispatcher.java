@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +95,10 @@ final class Dispatcher {
 
     long id() {
         return id;
+    }
+
+    String account() {
+        return state.owner().account();
     }
 
     long lastSent() {
@@ -310,12 +315,13 @@ final class Dispatcher {
      * @param withItsSession whether the other members of that session end as well, and so must get no messages
      */
     void removeMember(Member leaver, boolean withItsSession) {
-        dropTrimmed();
         members.remove(leaver);
-        if (members.isEmpty()) {
+        if (members.isEmpty() || leaver.pending.isEmpty()) {
             return;
         }
-        List<PendingMessages.Range> ranges = attempts.countEnded(leaver, leaver.pending.takeAll());
+        dropTrimmed();
+        channel.dropDeleted(leaver.pending);
+        List<Member> leavers = withItsSession ? withOthersOfSession(leaver) : List.of(leaver);
         ReassignmentTargets reassignmentTargets =
                 new ReassignmentTargets(members, withItsSession ? leaver.state.session() : 0);
         if (reassignmentTargets.isEmpty()) {
@@ -323,10 +329,26 @@ final class Dispatcher {
             // durable group.
             Member last = Collections.max(
                     members, Comparator.comparingLong(member -> member.demand == null ? member.id() : 0));
-            ranges.forEach(range -> addReassigned(last, range));
+            for (Member each : leavers) {
+                if (each != last) {
+                    takePending(each).forEach(range -> addReassigned(last, range));
+                }
+            }
         } else {
-            reassign(ranges, reassignmentTargets);
+            leavers.forEach(each -> reassign(takePending(each), reassignmentTargets));
         }
+    }
+
+    /** The first member that leaves with its session passes on the messages of all. Otherwise each of them would search all members. */
+    private List<Member> withOthersOfSession(Member leaver) {
+        return Stream.concat(Stream.of(leaver), members.stream())
+                .filter(member -> member.demand == null && member.state.session() == leaver.state.session())
+                .sorted(Comparator.comparingLong(Member::id))
+                .toList();
+    }
+
+    private List<PendingMessages.Range> takePending(Member leaver) {
+        return attempts.countEnded(leaver, leaver.pending.takeAll());
     }
 
     /** @param ranges not pending at any member at this moment */

@@ -128,7 +128,11 @@ public final class Dispatchers {
     private void takeOver(Dispatcher consumer, Member member, long deliveredUntilNanos) {
         if (member.isStarted() && !member.pending.isEmpty()) {
             OverdueMessages.redeliverAfterFailover(member, deliveredUntilNanos);
-            OverdueMessages.redeliver(member, logNanos.getAsLong());
+            if (OverdueMessages.fitOneTurn(consumer)) {
+                OverdueMessages.redeliver(member, logNanos.getAsLong());
+            } else {
+                sink.armTimer(member.id(), logNanos.getAsLong());
+            }
             dirtyConsumers.add(consumer);
         }
         armTimer(consumer, member);
@@ -356,7 +360,9 @@ public final class Dispatchers {
         if (member.isStarted() && (!member.pending.isEmpty() || member.hasPrefetched())) {
             Dispatcher consumer = member.consumer;
             consumer.dropTrimmed();
-            OverdueMessages.redeliver(member, logNanos.getAsLong());
+            if (OverdueMessages.redeliver(member, logNanos.getAsLong())) {
+                sink.armTimer(subscription, logNanos.getAsLong());
+            }
             dirtyConsumers.add(consumer);
             deliverNew(consumer);
         }

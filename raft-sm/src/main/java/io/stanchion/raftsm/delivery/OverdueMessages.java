@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
+import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.pending.PendingMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,15 +8,28 @@ import java.util.function.Predicate;
 
 /** Redelivers the messages of a subscriber whose ack deadline has passed, or that may not have arrived. */
 final class OverdueMessages {
+    /** Each range looks at all members. So a queue group of 1 000 members redelivers about 1 000 ranges in a turn. */
+    private static final int TURN_STEPS_MAX = 1 << 20;
+
     private OverdueMessages() {}
 
-    /** Each message goes to the best member, which may be its current holder. */
-    static void redeliver(Member holder, long nowNanos) {
+    /** Whether one turn suffices for all ranges that this consumer can have. */
+    static boolean fitOneTurn(Dispatcher consumer) {
+        return rangesPerTurn(consumer) >= PendingCharge.RANGES_MAX;
+    }
+
+    private static int rangesPerTurn(Dispatcher consumer) {
+        return Math.max(1, TURN_STEPS_MAX / consumer.members().size());
+    }
+
+    /** Each message goes to the best member, which may be its current holder. Returns whether another turn is needed. */
+    static boolean redeliver(Member holder, long nowNanos) {
         Dispatcher consumer = holder.consumer;
         if (holder.hasFailedHeartbeat() && consumer.group == null) {
-            return; // a plain subscription waits for its client's next heartbeat; a group tries any member
+            return false; // a plain subscription waits for the next heartbeat; a group tries any member
         }
-        List<PendingMessages.Range> overdue = consumer.attempts.countEnded(holder, holder.index.due(nowNanos));
+        List<PendingMessages.Range> due = holder.index.due(nowNanos, rangesPerTurn(consumer));
+        List<PendingMessages.Range> overdue = consumer.attempts.countEnded(holder, due);
         if (consumer.group != null && !overdue.isEmpty()) {
             consumer.group.recall(holder);
         }
@@ -41,6 +55,7 @@ final class OverdueMessages {
                 next = range.after(part.last());
             }
         }
+        return due.size() == rangesPerTurn(consumer);
     }
 
     /** Redelivers the messages that may have been in flight when the member's connection was lost at {@code lostNanos}. */

@@ -338,9 +338,7 @@ public final class MachineState {
         }
         session.delete();
         out.add(new SessionClosed(session.clientId(), session.number(), timedOut));
-        for (Subscription subscription : session.subscriptions()) {
-            subscriptions.end(subscription, EndReason.SESSION_END, out);
-        }
+        subscriptions.endAll(session, out);
     }
 
     // Channels

@@ -9,8 +9,10 @@ import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The consumers of all channels, and the subscriptions that are their members. Owned by the apply thread. */
@@ -141,6 +143,11 @@ public final class Subscriptions {
 
     /** Ends an online subscription. Whether its position is kept depends on its kind and on the reason. */
     public void end(Subscription subscription, EndReason why, EffectCollector out) {
+        end(subscription, why, consumer -> consumer.members().get(0), out);
+    }
+
+    private void end(
+            Subscription subscription, EndReason why, Function<Consumer, Subscription> target, EffectCollector out) {
         byAckInbox.remove(subscription.ackInbox(), subscription); // an offline one may have had it before another
         Consumer consumer = subscription.consumer();
         boolean isLast = consumer.isLast(subscription);
@@ -151,8 +158,7 @@ public final class Subscriptions {
             consumer.leave(subscription);
             List<PendingMessages.Range> pending = subscription.pending().takeAll();
             if (!pending.isEmpty()) {
-                reassignmentTarget(consumer, why == EndReason.SESSION_END ? subscription.session() : null)
-                        .addReassigned(pending);
+                target.apply(consumer).addReassigned(pending);
             }
             consumer.rememberInbox(subscription.ackInbox());
         }
@@ -179,17 +185,26 @@ public final class Subscriptions {
         }
     }
 
-    /** Deletes a consumer of NATS Streaming, and ends all its subscriptions. */
+    /** Ends the subscriptions of a session, the oldest first. So the target in a queue group does not change, and is searched once. */
+    void endAll(ClientSession session, EffectCollector out) {
+        Map<Long, Subscription> targets = new TreeMap<>();
+        Function<Consumer, Subscription> target =
+                consumer -> targets.computeIfAbsent(consumer.id(), id -> reassignmentTarget(consumer, session));
+        session.subscriptions().forEach(member -> end(member, EndReason.SESSION_END, target, out));
+    }
+
+    /** Deletes a consumer of NATS Streaming, and ends all its subscriptions. Each pending range moves once, to the last of them. */
     public void delete(Consumer consumer, EffectCollector out) {
         JetStreamMembers.leave(consumer, out);
-        List.copyOf(consumer.members()).forEach(member -> end(member, EndReason.UNSUBSCRIBE, out));
+        List<Subscription> members = List.copyOf(consumer.members());
+        members.forEach(member -> end(member, EndReason.UNSUBSCRIBE, same -> members.get(members.size() - 1), out));
     }
 
     /** The first member that stays, or else the last to leave. So the end of a session moves each pending range once. */
-    private static Subscription reassignmentTarget(Consumer consumer, @Nullable ClientSession ending) {
+    private static Subscription reassignmentTarget(Consumer consumer, ClientSession ending) {
         Subscription newest = consumer.members().get(0);
         for (Subscription member : consumer.members()) {
-            if (ending == null || member.session() != ending) {
+            if (member.session() != ending) {
                 return member;
             }
             newest = member.id() > newest.id() ? member : newest;

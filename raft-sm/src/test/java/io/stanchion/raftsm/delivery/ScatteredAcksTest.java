@@ -53,6 +53,7 @@ final class ScatteredAcksTest {
     private long index;
     private long now = SECOND;
     private int published;
+    private boolean isTimerDue;
 
     private final class Clients implements DeliverySink {
         @Override
@@ -84,7 +85,9 @@ final class ScatteredAcksTest {
         }
 
         @Override
-        public void armTimer(long subscription, long deadlineNanos) {}
+        public void armTimer(long subscription, long deadlineNanos) {
+            isTimerDue |= deadlineNanos <= now;
+        }
 
         @Override
         public void start(long subscription) {}
@@ -101,6 +104,25 @@ final class ScatteredAcksTest {
 
         assertStored();
         assertThat(members().get(0).pending().rangeCount()).isEqualTo(RANGES);
+    }
+
+    @Test
+    void shouldRedeliverInALargeQueueGroupInSeveralTurns() {
+        ackEverySecond("workers");
+        IntStream.range(1, 512).forEach(i -> subscribe("workers"));
+        now += 2 * ACK_WAIT_SECS * SECOND;
+        BitSet delivered = new BitSet();
+
+        do {
+            isTimerDue = false;
+            deliveries.clear();
+            leader.expire(members().get(0).id());
+            assertThat(deliveries.size()).isLessThanOrEqualTo(2_048);
+            deliveries.forEach(delivery -> addTo(delivered, delivery.span()));
+        } while (isTimerDue);
+
+        assertThat(delivered).isEqualTo(unacknowledged);
+        assertStored();
     }
 
     @Test

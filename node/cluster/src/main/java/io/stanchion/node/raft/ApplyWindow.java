@@ -32,6 +32,9 @@ final class ApplyWindow {
     /** A search among stored messages or subscriptions. */
     private static final long SEARCH_NANOS = NANOS_MAX / 256;
 
+    /** A member that leaves a queue group may hold all pending ranges of the group, and passes them to the next member that leaves. */
+    private static final long CLOSE_NANOS = NANOS_MAX / 32;
+
     private static final long COPIED_MESSAGE_NANOS = 10_000;
 
     private long itemNanos;
@@ -98,7 +101,8 @@ final class ApplyWindow {
             case STREAM ->
                 SEARCH_NANOS
                         + COPIED_MESSAGE_NANOS * stream.getPublish().getCopy().getSequencesCount();
-            case SUBSCRIBE, CLOSE_SUBSCRIPTION, CLOSE_SESSION, DELETE_CONSUMER -> SEARCH_NANOS;
+            case CLOSE_SUBSCRIPTION, CLOSE_SESSION -> CLOSE_NANOS;
+            case SUBSCRIBE, DELETE_CONSUMER -> SEARCH_NANOS;
             default -> 0;
         };
     }

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery.pending;
 
 import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -53,8 +54,15 @@ public final class PendingIndex implements PendingMessages.Listener {
     }
 
     /** A copy of the ranges whose deadline is {@code timeNanos} or earlier, the earliest first. */
-    public List<Range> due(long timeNanos) {
-        return List.copyOf(byDeadline.headSet(position(timeNanos, Long.MAX_VALUE), true));
+    public List<Range> due(long timeNanos, int rangesMax) {
+        List<Range> due = new ArrayList<>();
+        for (Range range : byDeadline) {
+            if (range.deadlineNanos() > timeNanos || due.size() == rangesMax) {
+                break;
+            }
+            due.add(range);
+        }
+        return due;
     }
 
     /** {@code Long.MAX_VALUE} if nothing is pending. */

@@ -51,7 +51,7 @@ final class PendingMessagesTest {
         pending.add(range(5, 5, 50));
         pending.add(range(7, 7, 90));
 
-        assertThat(index.due(70)).containsExactly(range(3, 3, 50), range(5, 5, 50), range(1, 1, 70));
+        assertThat(index.due(70, 4)).containsExactly(range(3, 3, 50), range(5, 5, 50), range(1, 1, 70));
         assertThat(index.earliestDeadline()).isEqualTo(50);
         pending.takeAll();
         assertThat(index.earliestDeadline()).isEqualTo(Long.MAX_VALUE);
