@@ -5,8 +5,11 @@ import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -17,10 +20,13 @@ public final class DirtyConsumers {
     /** Keeps a log entry short. What is left goes into the next report. */
     private static final int REPORT_BYTES_MAX = 256 * 1024;
 
+    /** The turn of an account ends with the consumer that reaches this size. */
+    private static final int TURN_BYTES = REPORT_BYTES_MAX / 8;
+
     private final long term;
 
-    /** Consumers that have changed since their last report. */
-    private final Set<Dispatcher> unreported = new LinkedHashSet<>();
+    /** The accounts with unreported changes, in the order of their turns. */
+    private final Map<String, Unreported> unreported = new LinkedHashMap<>();
 
     /** Consumers with a large reservation, which another report should shrink once they are idle. */
     private final Set<Dispatcher> overReserved = new LinkedHashSet<>();
@@ -29,7 +35,17 @@ public final class DirtyConsumers {
     private final Set<Dispatcher> withExhausted = new LinkedHashSet<>();
 
     private boolean isBlockedOnReservation;
-    private long reported;
+    private long lastChange;
+
+    /** The consumers of one account that have changed since their last report. Never empty. */
+    private static final class Unreported {
+        /** The number of the first unreported change of each consumer, ascending. */
+        final Map<Dispatcher, Long> since = new LinkedHashMap<>();
+
+        long reportedUntil() {
+            return since.values().iterator().next() - 1;
+        }
+    }
 
     DirtyConsumers(long term) {
         this.term = term;
@@ -37,7 +53,10 @@ public final class DirtyConsumers {
 
     /** Marks a consumer as changed. */
     void add(Dispatcher consumer) {
-        unreported.add(consumer);
+        unreported
+                .computeIfAbsent(consumer.account(), first -> new Unreported())
+                .since
+                .putIfAbsent(consumer, ++lastChange);
     }
 
     /** Marks a consumer as changed, with a subscriber that waits for the report. */
@@ -48,7 +67,10 @@ public final class DirtyConsumers {
 
     /** This consumer is gone. */
     void remove(Dispatcher consumer) {
-        unreported.remove(consumer);
+        unreported.computeIfPresent(consumer.account(), (account, consumers) -> {
+            consumers.since.remove(consumer);
+            return consumers.since.isEmpty() ? null : consumers;
+        });
         overReserved.remove(consumer);
         withExhausted.remove(consumer);
     }
@@ -63,14 +85,23 @@ public final class DirtyConsumers {
         return isBlockedOnReservation;
     }
 
-    /** How many consumers were reported so far, counted each time. */
-    public long reported() {
-        return reported;
+    /** The number of the latest change. */
+    public long lastChange() {
+        return lastChange;
     }
 
-    /** The minimum value of {@link #reported} once all changes so far are in a report. */
-    public long reportedTarget() {
-        return reported + unreported.size();
+    /** All changes up to this number are in a report. */
+    public long reportedUntil() {
+        return unreported.values().stream()
+                .mapToLong(Unreported::reportedUntil)
+                .min()
+                .orElse(lastChange);
+    }
+
+    /** All changes of this account up to this number are in a report. */
+    public long reportedUntil(String account) {
+        Unreported consumers = unreported.get(account);
+        return consumers == null ? lastChange : consumers.reportedUntil();
     }
 
     /**
@@ -82,12 +113,25 @@ public final class DirtyConsumers {
         isBlockedOnReservation = false;
         ReportProgressProto.Builder report = ReportProgressProto.newBuilder().setTerm(term);
         int bytes = 0;
-        for (Iterator<Dispatcher> all = unreported.iterator(); all.hasNext() && bytes < REPORT_BYTES_MAX; ) {
+        while (!unreported.isEmpty() && bytes < REPORT_BYTES_MAX) {
+            String account = unreported.keySet().iterator().next();
+            Unreported consumers = Objects.requireNonNull(unreported.remove(account));
+            bytes += takeTurn(consumers, report);
+            if (!consumers.since.isEmpty()) {
+                unreported.put(account, consumers);
+            }
+        }
+        return report.build();
+    }
+
+    /** Returns the number of bytes that were added to the report. */
+    private int takeTurn(Unreported consumers, ReportProgressProto.Builder report) {
+        int bytes = 0;
+        for (Iterator<Dispatcher> all = consumers.since.keySet().iterator(); all.hasNext() && bytes < TURN_BYTES; ) {
             Dispatcher consumer = all.next();
             ConsumerProgress progress = consumer.report();
             bytes += progress.getSerializedSize();
             report.addConsumers(progress);
-            reported++;
             all.remove();
             if (consumer.isOverReserved()) {
                 overReserved.add(consumer);
@@ -96,7 +140,7 @@ public final class DirtyConsumers {
                 withExhausted.add(consumer);
             }
         }
-        return report.build();
+        return bytes;
     }
 
     /** Whether {@link #shrinkReservations} has something to do. */
@@ -106,7 +150,7 @@ public final class DirtyConsumers {
 
     /** Puts those consumers into the next report that may have become quiet. Call about once a second. */
     public void shrinkReservations() {
-        unreported.addAll(overReserved);
+        overReserved.forEach(this::add);
         overReserved.clear();
     }
 
@@ -126,12 +170,25 @@ public final class DirtyConsumers {
         for (Iterator<Dispatcher> all = withExhausted.iterator(); all.hasNext() && listed.size() < max; ) {
             Dispatcher consumer = all.next();
             if (consumer.exhausted.list(listed, max)) {
-                unreported.add(consumer);
+                add(consumer);
             }
             if (!consumer.exhausted.hasAny()) {
                 all.remove();
             }
         }
+        if (!withExhausted.isEmpty()) {
+            moveExhaustedToEnd(withExhausted.iterator().next().account());
+        }
         return listed;
+    }
+
+    /** Accounts take turns in coming first. */
+    private void moveExhaustedToEnd(String account) {
+        for (Dispatcher consumer : List.copyOf(withExhausted)) {
+            if (consumer.account().equals(account)) {
+                withExhausted.remove(consumer);
+                withExhausted.add(consumer);
+            }
+        }
     }
 }

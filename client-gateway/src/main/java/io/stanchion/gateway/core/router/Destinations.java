@@ -4,8 +4,10 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.forwarding.LinkInterest;
 import io.stanchion.gateway.core.forwarding.LinkInterests;
 import io.stanchion.proto.Recipient;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,20 @@ final class Destinations {
             return linked.destination();
         }
         return found instanceof Peer peer ? peer.path() : found;
+    }
+
+    /** The nodes and links with a plain subscriber that receives the messages for this recipient. */
+    static long countNodes(Interests interests, @Nullable Recipient recipient) {
+        Set<Peer> peers = new HashSet<>();
+        for (RemoteInterest remote : interests.remote()) {
+            if (remote.queueGroup() == null && remote.receivesFor(recipient)) {
+                peers.add(remote.peer());
+            }
+        }
+        long links = interests.links().plain().stream()
+                .filter(each -> each.receivesFor(recipient))
+                .count();
+        return links + peers.size() + (interests.plain().firstFor(recipient) == null ? 0 : 1);
     }
 
     /** A {@link LocalInterest}, or else a {@link Peer}, or else a {@link LinkInterest}. */

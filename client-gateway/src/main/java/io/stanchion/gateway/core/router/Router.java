@@ -117,6 +117,13 @@ public final class Router implements MessageBus {
         return publishNow(message);
     }
 
+    /** Delivers to the plain subscribers of this node only. Returns false if there is none. */
+    public boolean publishOnNode(Message message) {
+        LinkDelivery delivery = new LinkDelivery(message, Origin.LOCAL, match(message.subject()));
+        delivery.keepOnNode();
+        return isInTime(message.term()) && delivery.run(List.of());
+    }
+
     private boolean isForFanOut(Subject subject) {
         return tryMatch(subject) == null || fanOut.contains(subject);
     }
@@ -326,6 +333,11 @@ public final class Router implements MessageBus {
                         + interests.peers().length
                         + interests.links().plain().size()
                 > 1;
+    }
+
+    /** Like {@link #isOnSeveralNodes(Subject)}, but ignores the subscribers that would not receive a message for this recipient. */
+    public boolean isOnSeveralNodes(Subject subject, @Nullable Recipient recipient) {
+        return isOnSeveralNodes(subject) && Destinations.countNodes(trie().exactly(subject), recipient) > 1;
     }
 
     /**

@@ -121,11 +121,12 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, ports);
         this.isPending = dispatchers::isPending;
         this.reports = new ProgressReports(dispatchers, deadLetters, proposer, ports.acks(), clocks);
+        RemoteBuffers buffers = new RemoteBuffers(term.number(), ports.acks());
         this.inboxes = new InboxMonitor(
                 clocks,
                 tasks,
+                buffers,
                 subscription -> expiring.contains(subscription) || ackDeadlines.of(subscription) != Deadlines.NONE);
-        RemoteBuffers buffers = new RemoteBuffers(term.number(), ports.acks());
         DeliveryTrace trace = new DeliveryTrace(ports.clientOf());
         this.runner = new DeliveryRunner(
                 term,
@@ -231,9 +232,9 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
                     if (reply.getDeliveredUntil() == 0) {
                         onReply.accept(reply);
                     } else if (request.getAcksCount() > 0) {
-                        afterReport(() -> onReply.accept(reply));
+                        afterReport(account, () -> onReply.accept(reply));
                     } else {
-                        reports.whenRecorded(() -> onReply.accept(reply));
+                        reports.whenRecorded(account, () -> onReply.accept(reply));
                     }
                 }));
     }
@@ -252,12 +253,12 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         }
     }
 
-    /** Reports at once, and runs the task when the report is committed. */
-    void afterReport(Runnable task) {
-        if (!reports.hasRecorded(reports.now())) {
+    /** Reports at once, and runs the task when the progress of this account is committed. */
+    void afterReport(String account, Runnable task) {
+        if (reports.hasUnreported(account)) {
             reports.expedite();
         }
-        reports.whenRecorded(task);
+        reports.whenRecorded(account, task);
     }
 
     /** Applies new settings, also to pending messages. */

@@ -2,6 +2,7 @@ package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.node.delivery.time.Clocks;
 import io.stanchion.node.delivery.time.Deadlines;
 import io.stanchion.node.delivery.time.Turns;
@@ -25,6 +26,7 @@ final class InboxMonitor {
 
     private final Clocks clocks;
     private final LongPredicate isAwaited;
+    private final RemoteBuffers buffers;
     private final Turns<Runnable> turns;
     private final Map<Long, InboxState> inboxes = new HashMap<>();
     private long nextPoll;
@@ -75,7 +77,8 @@ final class InboxMonitor {
     }
 
     /** @param isAwaited whether anything is pending at a subscription; others are not watched any longer */
-    InboxMonitor(Clocks clocks, Turns<Runnable> turns, LongPredicate isAwaited) {
+    InboxMonitor(Clocks clocks, Turns<Runnable> turns, RemoteBuffers buffers, LongPredicate isAwaited) {
+        this.buffers = buffers;
         this.turns = turns;
         this.clocks = clocks;
         this.isAwaited = isAwaited;
@@ -100,7 +103,7 @@ final class InboxMonitor {
             inboxState.destination = inboxState.poll();
             inboxState.sent = inboxState.destination != null;
             inboxState.presentNanos = clocks.logNanos();
-        } else if (inboxState.destination != null && inboxState.poll() != inboxState.destination) {
+        } else if (inboxState.destination != null && hasMoved(subscription, inboxState)) {
             // The subscriber has moved since the last poll. New messages wait for the next poll, which queues the lost
             // messages first.
             inboxState.destination = null;
@@ -114,7 +117,18 @@ final class InboxMonitor {
         return inboxState != null
                 && inboxState.sent
                 && inboxState.destination != null
-                && inboxState.poll() == inboxState.destination;
+                && !hasMoved(subscription, inboxState);
+    }
+
+    /**
+     * A half-open connection stays the destination after its client has reconnected to another node. The leader's messages go to both nodes, but those
+     * of a prefetch buffer do not. So with a buffer, a second node counts as a move, which ends the buffer.
+     */
+    private boolean hasMoved(long subscription, InboxState inboxState) {
+        return inboxState.poll() != inboxState.destination
+                || (buffers.isOpen(subscription)
+                        && inboxState.bus instanceof Router router
+                        && router.isOnSeveralNodes(inboxState.inbox, inboxState.recipient));
     }
 
     /** Whether the connection to a {@link #isPresent present} subscriber can accept more messages. */
@@ -149,9 +163,8 @@ final class InboxMonitor {
             inboxes.remove(subscription);
             return;
         }
-        Object present = inboxState.poll();
-        if (present == inboxState.destination) {
-            inboxState.presentNanos = present == null ? inboxState.presentNanos : clocks.logNanos();
+        if (!hasMoved(subscription, inboxState)) {
+            inboxState.presentNanos = inboxState.destination == null ? inboxState.presentNanos : clocks.logNanos();
             return;
         }
         inboxState.isPollQueued = true;

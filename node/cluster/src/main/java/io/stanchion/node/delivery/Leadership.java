@@ -189,7 +189,8 @@ public final class Leadership implements AutoCloseable {
 
     /** Like {@link #onConsumerRequest}, for a task that needs the earlier acks of its account applied, with the retention that follows from them. */
     public boolean afterAcksCommitted(String account, Runnable task) {
-        return withDeliveries(deliveries -> deliveries.onQuery(account, consumers -> deliveries.afterReport(task)));
+        return withDeliveries(
+                deliveries -> deliveries.onQuery(account, consumers -> deliveries.afterReport(account, task)));
     }
 
     private boolean withDeliveries(Consumer<Deliveries> action) {

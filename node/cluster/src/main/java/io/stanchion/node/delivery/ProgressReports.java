@@ -12,7 +12,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports deliveries and acks to the log: one entry for all subscriptions, a few milliseconds later. When a report is committed, the
@@ -34,16 +34,19 @@ final class ProgressReports {
     /** Frames with uncommitted acks, oldest first. */
     private final Deque<Frame> frames = new ArrayDeque<>();
 
-    /** @param reportedThen the acks are committed with the report after which {@link DirtyConsumers#reported} has this value */
-    private record Frame(String nodeId, long number, long reportedThen) {}
+    /** @param change the acks are committed when all changes up to this {@link DirtyConsumers#lastChange number} are */
+    private record Frame(String nodeId, long number, long change) {}
 
-    /** Tasks that wait for a report, oldest first. */
-    private final Deque<Waiter> waiters = new ArrayDeque<>();
+    /** The tasks of each account that wait for a report, oldest first. No queue is empty. */
+    private final Map<String, Deque<Waiter>> waiters = new HashMap<>();
 
-    /** @param reportedThen as in {@link Frame} */
-    private record Waiter(Runnable task, long reportedThen) {}
+    /** @param change as in {@link Frame}, but only the changes of the account count */
+    private record Waiter(String account, Runnable task, long change) {}
 
-    /** {@link DirtyConsumers#reported} after the last report that was committed. */
+    /** The tasks that wait only for the report in flight; null if none is in flight. */
+    private @Nullable List<Waiter> covered;
+
+    /** All changes up to this number are committed. */
     private long recorded;
 
     private boolean isUnanswered;
@@ -67,23 +70,39 @@ final class ProgressReports {
 
     /** The dispatchers know these acks, so the next report contains them. */
     void acknowledged(String nodeId, long frame) {
-        frames.add(new Frame(nodeId, frame, reports.reportedTarget()));
+        frames.add(new Frame(nodeId, frame, now()));
     }
 
-    /** Runs a task when all that the dispatchers know now is in the log. */
-    void whenRecorded(Runnable task) {
-        if (hasRecorded(now())) {
-            task.run();
+    /** Runs a task when all that the dispatchers know now about this account is in the log. */
+    void whenRecorded(String account, Runnable task) {
+        if (hasUnreported(account)) {
+            awaitNextReport(account, task);
+        } else if (covered != null) {
+            covered.add(new Waiter(account, task, now()));
         } else {
-            waiters.add(new Waiter(task, now()));
+            task.run();
         }
     }
 
-    private void moveWaiters(LongUnaryOperator target) {
-        for (int left = waiters.size(); left > 0; left--) {
-            Waiter waiter = waiters.remove();
-            waiters.add(new Waiter(waiter.task, target.applyAsLong(waiter.reportedThen)));
-        }
+    boolean hasUnreported(String account) {
+        return reports.reportedUntil(account) < now();
+    }
+
+    private void awaitNextReport(String account, Runnable task) {
+        waiters.computeIfAbsent(account, first -> new ArrayDeque<>()).add(new Waiter(account, task, now()));
+    }
+
+    /** Removes and returns the tasks whose changes are all in reports. */
+    private List<Waiter> takeCovered() {
+        List<Waiter> taken = new ArrayList<>();
+        waiters.forEach((account, queue) -> {
+            long until = reports.reportedUntil(account);
+            while (!queue.isEmpty() && queue.element().change <= until) {
+                taken.add(queue.remove());
+            }
+        });
+        waiters.values().removeIf(Deque::isEmpty);
+        return taken;
     }
 
     /** The next report is due at once. */
@@ -93,11 +112,11 @@ final class ProgressReports {
 
     /** The argument for {@link #hasRecorded} that covers everything until now. */
     long now() {
-        return reports.reportedTarget();
+        return reports.lastChange();
     }
 
     boolean hasRecorded(long then) {
-        return recorded >= then;
+        return recorded >= then || (covered == null && reports.isEmpty()); // the changed consumers may be gone
     }
 
     /** Proposes a report if there is progress and the interval has elapsed. At most one report is in flight. */
@@ -121,18 +140,17 @@ final class ProgressReports {
         if (!reports.isEmpty()) {
             dueNanos = now; // the rest of a long report comes at once
         }
-        long then = reports.reported();
-        if (reports.isEmpty()) {
-            moveWaiters(target -> Math.min(target, then)); // a consumer that they wait for may be gone
-        }
+        long then = reports.reportedUntil();
+        List<Waiter> tasks = takeCovered();
         if (report.getConsumersCount() == 0) {
-            record(then); // acks that match no pending message
+            record(then, tasks); // acks that match no pending message
             return;
         }
         isUnanswered = true;
+        covered = tasks;
         proposer.proposeWithNextBatch(
                 CommandProto.newBuilder().setProgress(report).build(),
-                reply -> onReply(report, then, reply.hasRefusal()));
+                reply -> onReply(report, then, tasks, reply.hasRefusal()));
     }
 
     private boolean isDue(long now) {
@@ -146,33 +164,34 @@ final class ProgressReports {
         return now - dueNanos >= 0 || reports.isBlockedOnReservation();
     }
 
-    private void onReply(ReportProgressProto report, long then, boolean isRefused) {
+    private void onReply(ReportProgressProto report, long then, List<Waiter> tasks, boolean isRefused) {
+        covered = null;
         isUnanswered = false;
         if (isRefused) {
             dispatchers.onReportLost(report);
-            long later = reports.reportedTarget();
+            long later = now();
             List<Frame> all = List.copyOf(frames);
             frames.clear();
             all.forEach(frame -> frames.add(new Frame(frame.nodeId, frame.number, later)));
-            moveWaiters(target -> later);
+            waiters.values().forEach(tasks::addAll);
+            waiters.clear();
+            tasks.forEach(waiter -> awaitNextReport(waiter.account, waiter.task));
         } else {
             dispatchers.onReported(report);
-            record(then);
+            record(then, tasks);
         }
     }
 
-    /** All reports up to this mark are committed: the gateways may discard their acks. */
-    private void record(long then) {
+    /** All changes up to this number are committed: the gateways may discard their acks. */
+    private void record(long then, List<Waiter> tasks) {
         recorded = then;
         Map<String, List<Long>> done = new HashMap<>();
-        for (Frame frame = frames.peek(); frame != null && frame.reportedThen <= then; frame = frames.peek()) {
+        for (Frame frame = frames.peek(); frame != null && frame.change <= then; frame = frames.peek()) {
             done.computeIfAbsent(frame.nodeId, id -> new ArrayList<>()).add(frame.number);
             frames.remove();
         }
         done.forEach(keepers::recorded);
-        while (!waiters.isEmpty() && waiters.element().reportedThen <= then) {
-            waiters.remove().task.run();
-        }
+        tasks.forEach(waiter -> waiter.task.run());
     }
 
     /** Monotonic nanoseconds. */

@@ -11,7 +11,9 @@ import io.stanchion.proto.peer.PrefetchedMessage;
 import io.stanchion.raftsm.delivery.Delivery;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,9 @@ final class RemoteBuffers {
     private final Map<User, Long> bytesByUser = new HashMap<>();
     private long bytes;
     private long lastNumber;
+
+    /** The subscriptions whose gateway has a buffer. */
+    private final Set<Long> open = new HashSet<>();
 
     /** @param name empty for all clients that did not have to log in */
     private record User(String account, String name) {}
@@ -68,7 +73,11 @@ final class RemoteBuffers {
         if (recipient != null) {
             header.setRecipient(recipient.toProto());
         }
-        return new Buffer(gateway, user, header.build());
+        return new Buffer(delivery.subscription(), gateway, user, header.build());
+    }
+
+    boolean isOpen(long subscription) {
+        return open.contains(subscription);
     }
 
     private boolean hasRoom(User user) {
@@ -92,12 +101,14 @@ final class RemoteBuffers {
 
     /** One buffer. Its gateway creates it with the first frame that has messages. */
     final class Buffer {
+        private final long subscription;
         private final String gateway;
         private final User user;
         private final PrefetchFrame header;
         private long size;
 
-        private Buffer(String gateway, User user, PrefetchFrame header) {
+        private Buffer(long subscription, String gateway, User user, PrefetchFrame header) {
+            this.subscription = subscription;
             this.gateway = gateway;
             this.user = user;
             this.header = header;
@@ -112,6 +123,7 @@ final class RemoteBuffers {
         }
 
         void send(PrefetchFrame.Builder frame) {
+            open.add(subscription);
             gateways.sendPrefetch(gateway, frame.build());
         }
 
@@ -137,6 +149,7 @@ final class RemoteBuffers {
         /** The gateway frees the messages, and reports the last delivered sequence with its next acks. */
         void close() {
             send(newFrame().setEnd(true));
+            open.remove(subscription);
             resize(0);
         }
     }

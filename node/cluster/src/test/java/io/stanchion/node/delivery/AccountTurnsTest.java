@@ -114,6 +114,29 @@ class AccountTurnsTest {
         assertThat(hasRun).isTrue();
     }
 
+    @Test
+    void shouldRecordTheProgressOfAnAccountWithTheFirstOfSeveralReports() {
+        leader.perform(IntStream.range(2 * CROWD, 3 * CROWD)
+                .mapToObj(id -> LeaderFixture.subscribed(id, "inbox", 0))
+                .toArray(Effect[]::new));
+        commitReports(5);
+        leader.standStill(ProgressReports.INTERVAL_NANOS);
+        leader.perform(LeaderFixture.stored(1));
+        leader.perform(new MessagesChanged(10, 1, 1));
+        List<String> recorded = new ArrayList<>();
+        leader.term.deliveries().afterReport("", () -> recorded.add("crowd"));
+        leader.term.deliveries().afterReport("BILLING", () -> recorded.add("bystander"));
+        leader.run();
+        assertThat(recorded).isEmpty();
+
+        commitReports(1);
+        assertThat(recorded).containsExactly("bystander");
+        leader.refuse();
+        assertThat(recorded).containsExactly("bystander");
+        commitReports(3);
+        assertThat(recorded).containsExactly("bystander", "crowd");
+    }
+
     private void commitReports(int iterations) {
         for (int i = 0; i < iterations; i++) {
             while (!leader.unanswered.isEmpty()) {

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Random histories of a queue group with a backlog, whose members get their messages through prefetch buffers. */
@@ -30,7 +31,7 @@ class GroupPrefetchSimulationTest {
 
     @Test
     void shouldDeliverEveryMessageAndOnlyOnceWithoutTheFlagWhateverHappens() {
-        simulate(20, history -> {
+        simulate(Seeds.of(20, 110390144790651985L), history -> {
             history.join(history.pick(List.of(1, 2, 3, 5)), history.pick(List.of(1, 3, 30)));
             int omitsOneIn = history.pick(List.of(0, 0, 200));
             history.members.forEach(member -> member.omitsOneIn = omitsOneIn);
@@ -44,7 +45,7 @@ class GroupPrefetchSimulationTest {
 
     @Test
     void shouldKeepWindowsAndRepeatNothingWhileMembersChangeTheirSpeed() {
-        simulate(6, history -> {
+        simulate(Seeds.of(6), history -> {
             history.join(history.pick(List.of(2, 3, 5)), LONG_ACK_WAIT_SECONDS);
             Runnable pause = () ->
                     history.pick(history.members).busyUntil = history.cluster.now + history.random.nextLong(SECOND);
@@ -59,7 +60,7 @@ class GroupPrefetchSimulationTest {
 
     @Test
     void shouldGiveTheMessagesThatWerePrefetchedForAStuckMemberToTheOthers() {
-        simulate(6, history -> {
+        simulate(Seeds.of(6), history -> {
             history.join(3, LONG_ACK_WAIT_SECONDS);
             history.run(List.of(), 20 * MILLI);
             history.members.get(0).busyUntil = Long.MAX_VALUE;
@@ -72,7 +73,7 @@ class GroupPrefetchSimulationTest {
 
     @Test
     void shouldKeepTheOrderInAGroupWithOneMember() {
-        simulate(6, history -> {
+        simulate(Seeds.of(6), history -> {
             history.join(1, LONG_ACK_WAIT_SECONDS);
             SimulatedSubscriber member = history.members.get(0);
             Runnable pause = () -> member.busyUntil = history.cluster.now + history.random.nextLong(SECOND);
@@ -85,7 +86,7 @@ class GroupPrefetchSimulationTest {
 
     @Test
     void shouldMakeDeadLettersOfRejectedMessagesAndNotOfThosePrefetchedBehindThem() {
-        simulate(6, history -> {
+        simulate(Seeds.of(6), history -> {
             IntPredicate isRejected = sequence -> sequence % 97 == 0;
             int deliveriesMax = history.pick(List.of(1, 3));
             history.cluster.deadLetterRules = List.of(new Rule(CHANNEL, "", "", deliveriesMax, "dead"));
@@ -107,9 +108,8 @@ class GroupPrefetchSimulationTest {
         });
     }
 
-    private static void simulate(int seeds, Consumer<History> scenario) {
-        long prefetchFrames = Seeds.of(seeds)
-                .map(seed -> {
+    private static void simulate(LongStream seeds, Consumer<History> scenario) {
+        long prefetchFrames = seeds.map(seed -> {
                     try {
                         History history = new History(seed);
                         scenario.accept(history);

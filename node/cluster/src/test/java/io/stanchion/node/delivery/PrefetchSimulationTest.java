@@ -12,6 +12,7 @@ import io.stanchion.proto.command.OpenSessionProto;
 import io.stanchion.testkit.Seeds;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,22 @@ class PrefetchSimulationTest {
         long prefetchFrames = Seeds.of(SEEDS).map(PrefetchSimulationTest::run).sum();
 
         assertThat(prefetchFrames).as("frames sent to buffers").isPositive();
+    }
+
+    @Test
+    void shouldNotWaitForAckDeadlinesWhenTheSubscriberLeavesAHalfOpenConnection() {
+        for (int seed = 1; seed <= 6; seed++) {
+            History history = new History(seed);
+            history.subscriber.omitsOneIn = 0;
+            history.stepUntil(() -> false);
+            history.publish(BACKLOG_MAX);
+            history.stepUntil(() -> history.subscriber.seen() > 0);
+
+            history.subscriber.moveUnnoticed();
+            history.stepUntil(() -> history.subscriber.seen() == BACKLOG_MAX);
+
+            assertThat(history.subscriber.seen()).as("seed %d", seed).isEqualTo(BACKLOG_MAX);
+        }
     }
 
     private static long run(long seed) {
@@ -81,6 +98,13 @@ class PrefetchSimulationTest {
         private void publish(int count) {
             for (int i = 0; i < count; i++) {
                 cluster.machine.publish(new TestPublication(CHANNEL, CLIENT, "m" + ++published));
+            }
+        }
+
+        /** For two seconds at most. */
+        private void stepUntil(BooleanSupplier condition) {
+            for (int step = 0; step < STEPS && !condition.getAsBoolean(); step++) {
+                step(MILLI);
             }
         }
 

@@ -344,7 +344,8 @@ final class SimulatedCluster implements AckSources {
 
     @Override
     public @Nullable String prefetchNode(String account, String inbox) {
-        return leader.router.nodeOf(Subject.of(inbox), leader.id);
+        Subject subject = Subject.of(inbox);
+        return leader.router.isOnSeveralNodes(subject) ? null : leader.router.nodeOf(subject, leader.id);
     }
 
     @Override

@@ -54,13 +54,6 @@ final class SimulatedSubscriber {
 
     private final Consumer<MsgProto> observer;
     private final BitSet seen = new BitSet();
-    private final BitSet seenUnflagged = new BitSet();
-
-    /**
-     * First deliveries that were also sent to a half-open connection. Its node forwards them from its prefetch buffer, so the leader's
-     * redeliveries and later messages take a shorter way and may arrive before them.
-     */
-    private final BitSet forwarded = new BitSet();
 
     private final Queue<Long> unacknowledged = new ArrayDeque<>();
 
@@ -131,9 +124,6 @@ final class SimulatedSubscriber {
         @Override
         public boolean deliver(Message message) {
             MsgProto delivered = LeaderFixture.parsed(message);
-            if (halfOpen.contains(this) && !delivered.getRedelivered()) {
-                forwarded.set((int) delivered.getSequence());
-            }
             Subject to = message.subject();
             toClient.send(() -> {
                 if (to.equals(inbox())) {
@@ -161,15 +151,14 @@ final class SimulatedSubscriber {
         int sequence = (int) message.getSequence();
         observer.accept(message);
         if (!message.getRedelivered()) {
-            if (seenUnflagged.get(sequence) || (seen.get(sequence) && !forwarded.get(sequence))) {
+            if (seen.get(sequence)) {
                 throw new AssertionError("message " + sequence + " has come again without the redelivered flag");
             }
-            if (sequence < highestUnflagged && !forwarded.get(sequence)) {
+            if (sequence < highestUnflagged) {
                 throw new AssertionError("message " + sequence + " has come after " + highestUnflagged
                         + " without the redelivered flag");
             }
-            highestUnflagged = Math.max(highestUnflagged, sequence);
-            seenUnflagged.set(sequence);
+            highestUnflagged = sequence;
         }
         highest = Math.max(highest, sequence);
         seen.set(sequence);
@@ -229,6 +218,15 @@ final class SimulatedSubscriber {
             halfOpen.add(socket);
             offlineUntil = cluster.now + offlineNanos;
         }
+    }
+
+    /** Reconnects to another node at once. The old connection stays half-open. */
+    void moveUnnoticed() {
+        Node former = socket.node;
+        while (socket.node == former) {
+            socket = new Socket();
+        }
+        socket.listen(inbox());
     }
 
     /**

@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.forwarding.NextHop;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.node.peer.mesh.MessageContents;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -81,7 +82,11 @@ final class PrefetchBuffers {
                 }
                 ByteBuf content = MessageContents.copyOf(message);
                 try {
-                    return bus.publish(new Message(inbox, null, 0, content, leader, null, recipient));
+                    Message delivery = new Message(inbox, null, 0, content, leader, null, recipient);
+                    // The subscriber may also have moved if its connection here is half-open.
+                    return bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient)
+                            ? router.publishOnNode(delivery)
+                            : bus.publish(delivery);
                 } finally {
                     content.release(); // a receiver that keeps the buffer has retained it
                 }

@@ -164,6 +164,16 @@ class PrefetchBuffersTest {
     }
 
     @Test
+    void shouldNotForwardMessagesWhileTheSubscriberIsAlsoConnectedHere() {
+        subscribe(home);
+        home.onPeerInterest(new OtherNode(), Subject.of("inbox"), null, Login.ANONYMOUS, 1);
+
+        prefetchBuffers.onFrame(frame(7, 1, 1, 2).build());
+
+        assertThat(received).containsExactly("m1");
+    }
+
+    @Test
     void shouldNotCountAMessageThatOnlyAnotherUserListensTo() {
         home.onPeerInterest(new OtherNode(), Subject.of("inbox"), null, new Login("spy", true), 1);
         Recipient ann = new Recipient(new Login("ann", true));
