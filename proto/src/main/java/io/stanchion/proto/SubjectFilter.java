@@ -55,21 +55,27 @@ public final class SubjectFilter {
             ByteString subject = tokens.subject;
             int at = start;
             int subjectAt = subjectStart;
-            while (at <= text.size() && subjectAt <= subject.size()) {
-                if (isRest(text, at)) {
+            int size = text.size();
+            int subjectSize = subject.size();
+            for (; at <= size && subjectAt <= subjectSize; at++, subjectAt++) {
+                int own = tokenByte(text, at);
+                if (own == '>' && at + 1 == size) {
                     return true;
+                } else if (own == '*' && tokenByte(text, at + 1) < 0) {
+                    at++;
+                    subjectAt = tokens.endOf(subjectAt);
+                    continue;
                 }
-                int subjectEnd = tokens.endOf(subjectAt);
-                if (isOneToken(text, at)) {
-                    at += 2;
-                } else if (compareTokens(text, at, subject, subjectAt) == 0) {
-                    at += subjectEnd - subjectAt + 1;
-                } else {
+                int other = tokenByte(subject, subjectAt);
+                while (own == other && own >= 0) {
+                    own = tokenByte(text, ++at);
+                    other = tokenByte(subject, ++subjectAt);
+                }
+                if (own != other) {
                     return false;
                 }
-                subjectAt = subjectEnd + 1;
             }
-            return at > text.size() && subjectAt > subject.size();
+            return at > size && subjectAt > subjectSize;
         }
 
         /** One bit for each token that is {@code *}. */
