@@ -128,11 +128,7 @@ public final class Dispatchers {
     private void takeOver(Dispatcher consumer, Member member, long deliveredUntilNanos) {
         if (member.isStarted() && !member.pending.isEmpty()) {
             OverdueMessages.redeliverAfterFailover(member, deliveredUntilNanos);
-            if (OverdueMessages.fitOneTurn(consumer)) {
-                OverdueMessages.redeliver(member, logNanos.getAsLong());
-            } else {
-                sink.armTimer(member.id(), logNanos.getAsLong());
-            }
+            OverdueMessages.redeliverOrDefer(member, logNanos.getAsLong(), sink);
             dirtyConsumers.add(consumer);
         }
         armTimer(consumer, member);
@@ -360,9 +356,7 @@ public final class Dispatchers {
         if (member.isStarted() && (!member.pending.isEmpty() || member.hasPrefetched())) {
             Dispatcher consumer = member.consumer;
             consumer.dropTrimmed();
-            if (OverdueMessages.redeliver(member, logNanos.getAsLong())) {
-                sink.armTimer(subscription, logNanos.getAsLong());
-            }
+            OverdueMessages.redeliver(member, logNanos.getAsLong(), sink);
             dirtyConsumers.add(consumer);
             deliverNew(consumer);
         }

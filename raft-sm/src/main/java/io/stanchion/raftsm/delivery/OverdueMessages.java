@@ -13,20 +13,24 @@ final class OverdueMessages {
 
     private OverdueMessages() {}
 
-    /** Whether one turn suffices for all ranges that this consumer can have. */
-    static boolean fitOneTurn(Dispatcher consumer) {
-        return rangesPerTurn(consumer) >= PendingCharge.RANGES_MAX;
+    /** For a caller that visits all members at once. In a large queue group, each member gets a turn of its own. */
+    static void redeliverOrDefer(Member holder, long nowNanos, DeliverySink sink) {
+        if (rangesPerTurn(holder.consumer) >= PendingCharge.RANGES_MAX) {
+            redeliver(holder, nowNanos, sink);
+        } else {
+            sink.armTimer(holder.id(), nowNanos);
+        }
     }
 
     private static int rangesPerTurn(Dispatcher consumer) {
         return Math.max(1, TURN_STEPS_MAX / consumer.members().size());
     }
 
-    /** Each message goes to the best member, which may be its current holder. Returns whether another turn is needed. */
-    static boolean redeliver(Member holder, long nowNanos) {
+    /** Each message goes to the best member, which may be its current holder. The timer continues with what exceeds this turn. */
+    static void redeliver(Member holder, long nowNanos, DeliverySink sink) {
         Dispatcher consumer = holder.consumer;
         if (holder.hasFailedHeartbeat() && consumer.group == null) {
-            return false; // a plain subscription waits for the next heartbeat; a group tries any member
+            return; // a plain subscription waits for the next heartbeat; a group tries any member
         }
         List<PendingMessages.Range> due = holder.index.due(nowNanos, rangesPerTurn(consumer));
         List<PendingMessages.Range> overdue = consumer.attempts.countEnded(holder, due);
@@ -55,7 +59,9 @@ final class OverdueMessages {
                 next = range.after(part.last());
             }
         }
-        return due.size() == rangesPerTurn(consumer);
+        if (due.size() == rangesPerTurn(consumer)) {
+            sink.armTimer(holder.id(), nowNanos);
+        }
     }
 
     /** Redelivers the messages that may have been in flight when the member's connection was lost at {@code lostNanos}. */
