@@ -133,5 +133,22 @@ final class LogMutations {
         static boolean enter() {
             return true;
         }
+
+        /** Without this, the node would take itself for removed, and the mutant would be found because it does not start. */
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // what is assigned to it is what the method returns
+        static void exit(@Advice.Return(readOnly = false, typing = Assigner.Typing.DYNAMIC) Object isMember) {
+            isMember = true;
+        }
+    }
+
+    /** A node does not record which entries it has confirmed, so it takes a truncated log for complete. */
+    static final class SkipMarks {
+        private SkipMarks() {}
+
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean enter() {
+            return true;
+        }
     }
 }

@@ -120,6 +120,14 @@ enum Mutant {
             1,
             300,
             "lost-messages|replicas-agree|node"),
+    TRUNCATED_VOTER(
+            "io.stanchion.node.storage.LogMarks",
+            "write",
+            LogMutations.SkipMarks.class,
+            "lagging-and-short-log",
+            1,
+            300,
+            "lost-messages|replicas-agree"),
     READ_FROM_REPLICA(
             "io.stanchion.node.calls.CallForwarder",
             "call",
