@@ -61,6 +61,13 @@ class StanchionIT {
     }
 
     @Test
+    void shouldKeepItsLogInADirectoryWithACommaInItsName() throws Exception {
+        Path data = directory.resolve("orders, east");
+        Stanchion.builder().dataDirectory(data).start().close();
+        assertThat(data.resolve("raft")).isNotEmptyDirectory();
+    }
+
+    @Test
     void shouldRefuseAnInvalidConfiguration() {
         assertThatThrownBy(() -> Stanchion.builder().config("\nprot: 4222").start())
                 .isInstanceOf(IllegalArgumentException.class)

@@ -2,6 +2,7 @@ package io.stanchion.node.raft;
 
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.raftsm.ratis.LogBudget;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,14 +31,25 @@ final class RatisProperties {
     private RatisProperties() {}
 
     static RaftProperties of(RaftSettings settings, LogBudget budget, Path storage) {
-        RaftProperties properties = new RaftProperties();
-        RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
+        RaftProperties properties = withStorage(storage);
         elections(properties, settings);
         log(properties, settings.isLasting());
         segments(properties, budget.segmentBytes());
         snapshots(properties);
         limits(properties);
         return properties;
+    }
+
+    /** {@code setStorageDir} keeps a list of directories as text, and would split a path at its commas. */
+    private static RaftProperties withStorage(Path storage) {
+        return new RaftProperties() {
+            @Override
+            public List<File> getFiles(String name, List<File> defaults) {
+                return name.equals(RaftServerConfigKeys.STORAGE_DIR_KEY)
+                        ? List.of(storage.toFile())
+                        : super.getFiles(name, defaults);
+            }
+        };
     }
 
     private static void elections(RaftProperties properties, RaftSettings settings) {
