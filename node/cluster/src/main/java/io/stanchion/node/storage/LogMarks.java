@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,8 @@ public final class LogMarks implements AutoCloseable {
     private volatile String doubt;
     private volatile LogPosition voteFloor = LogPosition.NONE;
 
+    private volatile BiConsumer<String, Throwable> onSyncFailure = log::warn;
+
     private long confirmed;
     private long truncatedInTerm;
     private boolean isDirty;
@@ -63,6 +66,14 @@ public final class LogMarks implements AutoCloseable {
         this.committed = found.committed();
         this.termStarts = found.termStarts();
         this.doubt = found.doubt();
+    }
+
+    /**
+     * Names who is told when an fsync in the background fails, on the thread {@code log-marks}. A running node must stop then, because the content
+     * of its disk is unknown.
+     */
+    public void onSyncFailure(BiConsumer<String, Throwable> handler) {
+        onSyncFailure = handler;
     }
 
     /** Writes the marks to disk, now and after each change. */
@@ -233,7 +244,7 @@ public final class LogMarks implements AutoCloseable {
             }
         } catch (IOException e) {
             if (!syncs.isShutdown()) {
-                log.warn("cannot sync {}: {}", root.resolve(LogMarksFile.NAME), IoErrors.of(e));
+                onSyncFailure.accept("cannot sync " + root.resolve(LogMarksFile.NAME), e);
             }
         }
     }

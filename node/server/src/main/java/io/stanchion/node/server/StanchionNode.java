@@ -107,6 +107,7 @@ public final class StanchionNode implements AutoCloseable {
         Accounts accounts = new Accounts(config.accounts().system());
         ReplicaEvents reports =
                 new ReplicaEvents(group::guardWrite, storage.data().marks());
+        storage.data().marks().onSyncFailure(reports::onFault);
         this.links = new ClusterLinks(config, accounts, storage.data().incarnation());
 
         this.replica = LocalReplica.build(config, storage, links, reports, closeStack);
