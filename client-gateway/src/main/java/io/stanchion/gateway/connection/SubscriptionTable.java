@@ -87,7 +87,7 @@ final class SubscriptionTable {
         if (pattern.tokenCount() > tokensMax()) {
             return refused(pattern, null) + ", too many tokens";
         }
-        if (bySid.size() >= subscriptionsMax() || !authorizer.account().hasRoomInImports(pattern, group)) {
+        if (bySid.size() >= subscriptionsMax()) {
             return TOO_MANY;
         }
         return null;
@@ -201,15 +201,13 @@ final class SubscriptionTable {
         }
         long bytes = memoryBytes(subscription.pattern(), subscription.queueGroup(), subscription.sid());
         long more = bytes - subscription.memoryBytes();
-        if (!authorizer.account().hasRoomInImports(subscription.pattern(), subscription.queueGroup())
-                || (more > 0 && !tryTake(more))) {
+        if (more <= 0) {
+            release(-more);
+        } else if (!tryTake(more)) {
             remove(subscription);
             onEnded.accept(subscription.pattern());
             writer.writeError(TOO_MANY);
             return;
-        }
-        if (more < 0) {
-            release(-more);
         }
         subscription.charge(bytes);
         subscription.subscribeToImports();

@@ -34,7 +34,6 @@ public final class Account {
 
     private final String name;
     private final Router router;
-    private final ImportSubscriptions importSubscriptions;
     private final ClientMemory evictableMemory;
     private final AtomicInteger clients = new AtomicInteger();
     private final Set<AccountLink> links = ConcurrentHashMap.newKeySet();
@@ -53,7 +52,6 @@ public final class Account {
         this.name = name;
         this.evictableMemory = evictableMemory;
         this.router = new Router(onPeerBytes, newCharge(), System::nanoTime);
-        this.importSubscriptions = new ImportSubscriptions(router.fanOut());
     }
 
     public String name() {
@@ -125,19 +123,12 @@ public final class Account {
         }
         List<Interest> found = new ArrayList<>();
         for (ImportedStream stream : present) {
-            Interest interest = importSubscriptions.subscribe(stream, pattern, queueGroup, subscriber);
+            Interest interest = stream.subscribe(pattern, queueGroup, subscriber);
             if (interest != null) {
                 found.add(interest);
             }
         }
         return () -> found.forEach(Interest::close);
-    }
-
-    /** False if too many queue groups of this account would match one subject of an imported stream. */
-    public boolean hasRoomInImports(Subject pattern, @Nullable Subject queueGroup) {
-        return queueGroup == null
-                || importedPatterns(pattern).stream()
-                        .allMatch(exported -> importSubscriptions.hasRoomForGroup(exported, queueGroup));
     }
 
     /** The patterns of the subscriptions in other accounts that {@link #subscribeToImports} makes for this pattern. */

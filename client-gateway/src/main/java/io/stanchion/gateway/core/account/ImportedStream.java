@@ -12,16 +12,11 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
 import org.jspecify.annotations.Nullable;
 
-/** Messages of another account that clients of this account can subscribe to, under local subjects. Thread-safe. */
+/** Messages of another account that clients of this account can subscribe to, under local subjects. Immutable. */
 final class ImportedStream {
     private final Import definition;
     private final SubjectMapping back;
     private final Router exporter;
-
-    /** All subscribers of a message need the same subject. A thread that sees an old value only maps again. */
-    private @Nullable Mapped last;
-
-    private record Mapped(Subject exported, Subject local) {}
 
     ImportedStream(Import definition, Router exporter) {
         this.definition = definition;
@@ -36,9 +31,17 @@ final class ImportedStream {
         return common == null ? null : back.apply(common);
     }
 
-    /** Subscribes in the exporting account to a result of {@link #exportedPattern}. */
-    Interest subscribe(Subject exported, @Nullable Subject queueGroup, Subscriber subscriber) {
-        return exporter.subscribe(exported, queueGroup, Scope.CLUSTER, new Importing(subscriber));
+    /**
+     * Subscribes in the exporting account to the part of this import that a client's pattern covers.
+     *
+     * @return null if there is no overlap
+     */
+    @Nullable
+    Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
+        Subject exported = exportedPattern(pattern);
+        return exported == null
+                ? null
+                : exporter.subscribe(exported, queueGroup, Scope.CLUSTER, new Importing(subscriber));
     }
 
     Router exporter() {
@@ -57,12 +60,7 @@ final class ImportedStream {
 
     /** The message under its subject in this account. */
     Message imported(Message message) {
-        Mapped mapped = last;
-        if (mapped == null || !mapped.exported.equals(message.subject())) {
-            mapped = new Mapped(message.subject(), definition.mapping().apply(message.subject()));
-            last = mapped;
-        }
-        return message.withSubjects(mapped.local, message.reply());
+        return message.withSubjects(definition.mapping().apply(message.subject()), message.reply());
     }
 
     private final class Importing implements Subscriber {

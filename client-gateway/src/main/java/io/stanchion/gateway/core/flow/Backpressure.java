@@ -121,10 +121,6 @@ public final class Backpressure {
         }
     }
 
-    boolean isExporting() {
-        return isExporting;
-    }
-
     private void addSlow(int bytes) {
         slowMessageBytes = Math.max(slowMessageBytes, bytes);
     }

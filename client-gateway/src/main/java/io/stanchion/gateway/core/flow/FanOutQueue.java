@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Publishes the messages of the cluster itself that are expensive to route. A client chooses its inbox, and may subscribe to it 50 000 times. Each
  * PubAck or delivery would then take milliseconds on a thread that all accounts need, so the thread {@code fan-out} takes over. The messages of
- * one subject keep their order. The same holds for messages from an exporting account. One for each router; thread-safe.
+ * one subject keep their order. The same holds for the replies of an imported service. One for each router; thread-safe.
  */
 public final class FanOutQueue {
     private static final Logger log = LoggerFactory.getLogger(FanOutQueue.class);
@@ -38,9 +38,14 @@ public final class FanOutQueue {
     /** A router does not know the name of its account. */
     private final String account = Long.toString(NUMBERS.incrementAndGet());
 
+    private final Consumer<Message> publish;
     private final Map<Subject, Integer> queuedBySubject = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean isDropLogged = new AtomicBoolean();
+
+    public FanOutQueue(Consumer<Message> publish) {
+        this.publish = publish;
+    }
 
     /** If true, the next message with this subject must be queued too. */
     public boolean contains(Subject subject) {
@@ -51,11 +56,11 @@ public final class FanOutQueue {
         return bytes.get() < WRITABLE_BYTES_MAX;
     }
 
-    public void add(Message message, Consumer<Message> publish) {
+    public void add(Message message) {
         if (bytes.get() >= BYTES_MAX) {
             if (!isDropLogged.getAndSet(true)) {
                 log.warn(
-                        "dropping responses, deliveries and imported messages, because their subjects match too many subscriptions; use fewer subject={}",
+                        "dropping responses and deliveries, because their subjects match too many subscriptions; use fewer subject={}",
                         message.subject());
             }
             return;
@@ -69,7 +74,7 @@ public final class FanOutQueue {
                 + (ChunkedBuffer.isChunked(content) ? 0L : content.readableBytes());
         bytes.addAndGet(size);
         queuedBySubject.merge(message.subject(), 1, Integer::sum);
-        THREAD.execute(account, () -> publishQueued(kept, size, publish));
+        THREAD.execute(account, () -> publishQueued(kept, size));
         if (message.sender() != null && !isWritable()) {
             Backpressure.onSlowSubscriber((int) size);
         }
@@ -89,7 +94,7 @@ public final class FanOutQueue {
                 message.recipient());
     }
 
-    private void publishQueued(Message message, long size, Consumer<Message> publish) {
+    private void publishQueued(Message message, long size) {
         try {
             publish.accept(message);
         } finally {

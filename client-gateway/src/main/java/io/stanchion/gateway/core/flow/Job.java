@@ -45,9 +45,6 @@ public final class Job {
         if (job == null) {
             return true;
         }
-        if (job.backpressure.isExporting()) {
-            return false; // the importer copies in its own time
-        }
         job.untimedBytes += bytes;
         if (job.untimedBytes > UNTIMED_BYTES_MAX && job.hasTime(job.share.nanoTime())) {
             job.untimedBytes = 0;

@@ -48,7 +48,7 @@ public final class Router implements MessageBus {
 
     private final InterestTable table;
     private final RoutedReplies replies;
-    private final FanOutQueue fanOut = new FanOutQueue();
+    private final FanOutQueue fanOut = new FanOutQueue(this::publishNow);
     private final LongSupplier nanoTime;
     private final Consumer<LocalInterest> onClosed;
 
@@ -111,7 +111,7 @@ public final class Router implements MessageBus {
     /** Publishes for a caller whose time does not belong to this account. */
     public boolean publishOrQueue(Message message) {
         if (isForFanOut(message.subject())) {
-            fanOut.add(message, this::publishNow);
+            fanOut.add(message);
             return true;
         }
         return publishNow(message);
@@ -138,7 +138,7 @@ public final class Router implements MessageBus {
             return;
         }
         if (isForFanOut(page.subject())) {
-            page.forEach(message -> fanOut.add(message, this::publishNow));
+            page.forEach(fanOut::add);
             return;
         }
         Interests found = match(page.subject());
@@ -297,10 +297,6 @@ public final class Router implements MessageBus {
     /** Whether a link of this node or of another node has announced exactly this pattern. */
     public boolean isAnnouncedByLink(Subject pattern) {
         return !trie().at(pattern).links().isEmpty();
-    }
-
-    public FanOutQueue fanOut() {
-        return fanOut;
     }
 
     public StreamingGuard streaming() {

@@ -29,7 +29,7 @@ class ImportedStreamTest {
 
         Interest interest = new ImportedStream(definition, news)
                 .subscribe(
-                        Subject.of("news.*"),
+                        Subject.of("from.>"),
                         null,
                         message -> received.add(
                                 message.subject() + " " + message.content().toString(StandardCharsets.UTF_8)));
@@ -45,7 +45,7 @@ class ImportedStreamTest {
         Router news = new Accounts().named("NEWS").router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of(">", "from.>"), Responses.DEFAULT);
         List<Message> received = new ArrayList<>();
-        assertThat(new ImportedStream(definition, news).subscribe(Subject.of(">"), null, received::add))
+        assertThat(new ImportedStream(definition, news).subscribe(Subject.of("from.>"), null, received::add))
                 .isNotNull();
         Login ann = new Login("ann", false);
         Subject inbox = Subject.of("_INBOX.ann");
