@@ -84,7 +84,7 @@ final class PrefetchBuffers {
                 try {
                     Message delivery = new Message(inbox, null, 0, content, leader, null, recipient);
                     // The subscriber may also have moved if its connection here is half-open.
-                    return bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient)
+                    return (bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient))
                             ? router.publishOnNode(delivery)
                             : bus.publish(delivery);
                 } finally {
