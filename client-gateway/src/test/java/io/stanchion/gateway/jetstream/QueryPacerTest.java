@@ -19,14 +19,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QueryPacerTest {
     private static final String DIRECT_GET = "$JS.API.DIRECT.GET.S";
     private static final int WINDOW_BYTES = 1_000;
+    private static final long DEADLINE_NANOS = 10;
 
     private final JetStreamFixture js = new JetStreamFixture();
     private final Leaf far = new Leaf("far");
     private int answered;
+    private long nowNanos;
 
     /** A leaf node that subscribes to an inbox, and reads only when the test says so. */
     private final class Leaf implements LinkPeer {
-        final SendWindows windows = new SendWindows(64 * WINDOW_BYTES, WINDOW_BYTES, () -> false);
+        final SendWindows windows =
+                new SendWindows(64 * WINDOW_BYTES, WINDOW_BYTES, () -> false, DEADLINE_NANOS, () -> nowNanos);
         int received;
 
         Leaf(String inbox) {
@@ -105,6 +108,16 @@ class QueryPacerTest {
 
         assertThat(other.received).isOne();
         assertThat(js.answers).hasSize(1);
+    }
+
+    @Test
+    void shouldNotKeepTheQueriesOfALeafNodeBeyondItsWriteDeadline() {
+        get(DIRECT_GET, "far", 200);
+
+        nowNanos += DEADLINE_NANOS + 1;
+        poll();
+
+        assertThat(js.resources.takenBytes()).isZero();
     }
 
     @Test

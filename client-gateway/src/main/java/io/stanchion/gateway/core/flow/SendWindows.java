@@ -101,7 +101,7 @@ public final class SendWindows {
 
         @Override
         public boolean hasRoomForResponses() {
-            return !plain.pausesAt(FULL_FACTOR);
+            return !plain.pausesAt(FULL_FACTOR) || plain.isOverdue();
         }
     }
 
