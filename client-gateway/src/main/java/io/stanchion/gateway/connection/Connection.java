@@ -359,7 +359,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
                 drainReason = reason;
                 pings.stop();
                 operations.endSubscribing();
-                operations.order().onDraining(readThrottle.isWaitingForService() || readThrottle.isWaitingForTurn());
+                operations.order().onDraining(readThrottle.isWaitingForService() || readThrottle.hasWaitingInput());
                 subscriptions.deactivateAll(() -> {
                     var unused = loopContext.loop().schedule(this::endOutput, SETTLE_MILLIS, TimeUnit.MILLISECONDS);
                 });
@@ -445,7 +445,7 @@ public final class Connection implements BufferHolder, LargeInput.Source {
     }
 
     private void abort(CloseReason reason) {
-        boolean keepsInput = reason == CloseReason.WRITE_ERROR && readThrottle.isWaitingForTurn();
+        boolean keepsInput = reason == CloseReason.WRITE_ERROR && readThrottle.hasWaitingInput();
         if (!keepsInput && end(reason) && reason.isSlowConsumer()) {
             reportSlowConsumer(reason);
         }

@@ -136,7 +136,7 @@ final class ConnectionUpdater {
 
     /** Any thread. */
     boolean hasWaitingInput() {
-        return readThrottle.isWaitingForTurn();
+        return readThrottle.hasWaitingInput();
     }
 
     /** Any thread: the node is stopping, so the input waits for no backlog any more. */

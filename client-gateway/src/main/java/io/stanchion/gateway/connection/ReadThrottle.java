@@ -90,11 +90,16 @@ final class ReadThrottle {
         return job.isWaiting();
     }
 
+    /** Any thread: like {@link #isWaitingForTurn}, but also for input that is not decoded yet. */
+    boolean hasWaitingInput() {
+        return job.isWaiting() || (decoding != null && decoding.isWaiting());
+    }
+
     /** Each call of the result tells whether input has waited for its turn since the previous call, or since now. */
     BooleanSupplier watchForWaits() {
         hasWaited = false;
         return () -> {
-            boolean result = hasWaited || job.isWaiting();
+            boolean result = hasWaited || hasWaitingInput();
             hasWaited = false;
             return result;
         };
@@ -132,11 +137,7 @@ final class ReadThrottle {
     }
 
     boolean isPaused() {
-        return pausedBriefly
-                || waitingForService
-                || held
-                || job.isWaiting()
-                || (decoding != null && decoding.isWaiting());
+        return pausedBriefly || waitingForService || held || hasWaitingInput();
     }
 
     void hold() {

@@ -178,7 +178,7 @@ final class LinkInput implements LinkSink {
 
     private void closeIfLost() {
         CloseReason reason = lostReason;
-        if (reason != null && !job.isWaiting()) {
+        if (reason != null && !job.isWaiting() && !waitsForDecoding()) {
             link.close(reason);
         }
     }
@@ -212,7 +212,11 @@ final class LinkInput implements LinkSink {
     }
 
     private void updateReading() {
-        socket.config().setAutoRead(!isPaused() && (decoding == null || !decoding.isWaiting()));
+        socket.config().setAutoRead(!isPaused() && !waitsForDecoding());
+    }
+
+    private boolean waitsForDecoding() {
+        return decoding != null && decoding.isWaiting();
     }
 
     private boolean isPaused() {

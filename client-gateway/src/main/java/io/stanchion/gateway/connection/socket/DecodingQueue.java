@@ -26,7 +26,7 @@ public final class DecodingQueue extends ChannelInboundHandlerAdapter implements
     private final Channel socket;
     private final Job job;
     private Runnable onWaitingChanged;
-    private boolean isWaiting;
+    private volatile boolean isWaiting;
     private boolean isRunning;
     private boolean isClosed;
 
@@ -63,6 +63,7 @@ public final class DecodingQueue extends ChannelInboundHandlerAdapter implements
         job.moveTo(share);
     }
 
+    /** Any thread. */
     public boolean isWaiting() {
         return isWaiting;
     }
@@ -114,10 +115,17 @@ public final class DecodingQueue extends ChannelInboundHandlerAdapter implements
         execute(() -> context.fireExceptionCaught(cause));
     }
 
-    /** The server has closed the socket, or a write has failed. Waiting input is lost, like the input that the kernel still had. */
+    /**
+     * A client that publishes and exits may reset its connection. Netty removes the decoders after this call, so the waiting input is decoded now.
+     * If the account has borrowed all the time that it may, the rest is lost, like the input that the kernel still had.
+     */
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        if (!isRunning) {
+            job.finish();
+        }
         isClosed = true;
+        isWaiting = false;
         job.stopWaiting();
         run();
         context.fireChannelInactive();
@@ -166,7 +174,7 @@ public final class DecodingQueue extends ChannelInboundHandlerAdapter implements
 
     private void reportWaiting() {
         if (isWaiting != job.isWaiting() && !isClosed) {
-            isWaiting = !isWaiting;
+            isWaiting = job.isWaiting();
             onWaitingChanged.run();
         }
     }

@@ -25,6 +25,7 @@ public final class Job {
 
     private long beganNanos;
     private long untimedBytes;
+    private long creditNanos;
     private volatile boolean isWaiting;
 
     /** @param work continues where it has stopped, until it is done or {@link #mayContinue} returns false */
@@ -71,9 +72,16 @@ public final class Job {
         }
     }
 
+    /** For work that cannot wait: runs it a last time, and lets its account borrow the time of its next ten turns. */
+    public void finish() {
+        creditNanos = TimeShare.DEBT_NANOS_MAX;
+        resume();
+        stopWaiting();
+    }
+
     /** Like {@link #run}, for a caller that does the work itself and then calls {@link #end}. Returns false if the job waits. */
     public boolean tryBegin() {
-        if (isWaiting || share.leftNanos() <= 0) {
+        if (isWaiting || leftNanos() <= 0) {
             await();
             return false;
         }
@@ -114,7 +122,11 @@ public final class Job {
     }
 
     private boolean hasTime(long nowNanos) {
-        return depth > 0 && nowNanos - beganNanos < share.leftNanos();
+        return depth > 0 && nowNanos - beganNanos < leftNanos();
+    }
+
+    private long leftNanos() {
+        return share.leftNanos() + creditNanos;
     }
 
     /** From now on, the job waits only for its turns. */

@@ -18,7 +18,7 @@ public final class TimeShare {
     public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The measured time may include a pause of the process. */
-    private static final long DEBT_NANOS_MAX = 10 * TURN_NANOS;
+    static final long DEBT_NANOS_MAX = 10 * TURN_NANOS;
 
     private static final long BACKLOG_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
