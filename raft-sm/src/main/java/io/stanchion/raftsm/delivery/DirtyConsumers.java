@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
@@ -98,8 +99,15 @@ public final class DirtyConsumers {
                 .orElse(lastChange);
     }
 
-    /** All changes of this account up to this number are in a report. */
+    /**
+     * All changes of this account up to this number are in a report. Those of the home account always count, because it has two names: JetStream
+     * clients of {@code $G} can acknowledge for a streaming consumer, whose account name is empty.
+     */
     public long reportedUntil(String account) {
+        return Math.min(reportedUnder(account), reportedUnder(QualifiedName.HOME));
+    }
+
+    private long reportedUnder(String account) {
         Unreported consumers = unreported.get(account);
         return consumers == null ? lastChange : consumers.reportedUntil();
     }

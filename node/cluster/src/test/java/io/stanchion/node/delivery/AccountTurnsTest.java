@@ -116,15 +116,17 @@ class AccountTurnsTest {
 
     @Test
     void shouldRecordTheProgressOfAnAccountWithTheFirstOfSeveralReports() {
-        leader.perform(IntStream.range(2 * CROWD, 3 * CROWD)
-                .mapToObj(id -> LeaderFixture.subscribed(id, "inbox", 0))
+        leader.perform(IntStream.range(2 * CROWD, 4 * CROWD)
+                .mapToObj(id -> new MemberChanged(
+                        new ConsumerState(id, 11, "SHOP/orders", 1, 0, "", "", 0, 4_096),
+                        new MemberState(id, 3, "inbox", "ack." + id, 10_000, 30 * SECOND, true, false)))
                 .toArray(Effect[]::new));
         commitReports(5);
         leader.standStill(ProgressReports.INTERVAL_NANOS);
-        leader.perform(LeaderFixture.stored(1));
+        leader.perform(new MessagesChanged(11, 1, 1));
         leader.perform(new MessagesChanged(10, 1, 1));
         List<String> recorded = new ArrayList<>();
-        leader.term.deliveries().afterReport("", () -> recorded.add("crowd"));
+        leader.term.deliveries().afterReport("SHOP", () -> recorded.add("crowd"));
         leader.term.deliveries().afterReport("BILLING", () -> recorded.add("bystander"));
         leader.run();
         assertThat(recorded).isEmpty();
@@ -135,6 +137,15 @@ class AccountTurnsTest {
         assertThat(recorded).containsExactly("bystander");
         commitReports(3);
         assertThat(recorded).containsExactly("bystander", "crowd");
+    }
+
+    @Test
+    void shouldWaitForTheStreamingConsumersOfTheHomeAccountUnderItsJetStreamName() {
+        commitReports(5);
+        leader.standStill(ProgressReports.INTERVAL_NANOS);
+        leader.perform(LeaderFixture.stored(1));
+
+        assertThat(leader.term.deliveries().reports().hasUnreported("$G")).isTrue();
     }
 
     private void commitReports(int iterations) {
