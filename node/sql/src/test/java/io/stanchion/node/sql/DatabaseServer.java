@@ -102,6 +102,7 @@ public final class DatabaseServer implements AutoCloseable {
                 "--no-defaults",
                 "--user=" + System.getProperty("user.name"),
                 "--datadir=" + data,
+                "--tmpdir=" + directory, // a server that starts deletes all temporary tables there
                 "--socket=" + directory.resolve("socket"),
                 "--bind-address=127.0.0.1",
                 "--port=" + port,
