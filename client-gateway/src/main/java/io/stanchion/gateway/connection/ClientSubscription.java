@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.NoResponders;
+import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
@@ -236,6 +237,11 @@ final class ClientSubscription implements Subscriber {
     @Override
     public Login login() {
         return authorizer.login();
+    }
+
+    @Override
+    public Receiver receiver() {
+        return table;
     }
 
     @Override

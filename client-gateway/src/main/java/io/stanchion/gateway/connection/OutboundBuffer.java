@@ -290,6 +290,11 @@ public final class OutboundBuffer {
         reportDrained();
     }
 
+    /** Any thread: ends the connection without writing the rest. */
+    void abort(CloseReason reason) {
+        drop.accept(reason);
+    }
+
     /** Drops what was not handed to the socket. */
     public void dispose() {
         disposed = true;

@@ -5,7 +5,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import java.math.BigDecimal;
 import java.util.Optional;
 
-/** The slow consumer log messages of nats-server. Administrators search their logs for these exact texts. */
+/** The slow consumer log messages. Administrators search their logs for the exact texts of nats-server. */
 final class SlowConsumerText {
     private SlowConsumerText() {}
 
@@ -18,6 +18,9 @@ final class SlowConsumerText {
                 Optional.of("Slow Consumer Detected: WriteDeadline of " + seconds(limits.writeDeadlineMillis())
                         + "s exceeded with " + outbound.pendingChunks() + " chunks of " + outbound.pendingBytes()
                         + " total bytes.");
+            case SLOW_CONSUMER_FAN_OUT ->
+                Optional.of("Slow Consumer Detected: its account has so many subscriptions to one imported subject"
+                        + " that they hold up the exporter; use fewer, or spread them over more nodes");
             default -> Optional.empty();
         };
     }

@@ -2,10 +2,12 @@ package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.access.ClientAuthorizer;
 import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.connection.status.InterestStatus;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
@@ -24,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The subscriptions of one client, by subscription ID. Owned by the connection's event loop. */
-final class SubscriptionTable {
+/** The subscriptions of one client, by subscription ID. Owned by the connection's event loop; any thread may use it as a {@link Receiver}. */
+final class SubscriptionTable implements Receiver {
     private static final Subject SYSTEM_GROUP = Subject.of("_sys_");
 
     static final String TOO_MANY = "maximum subscriptions exceeded";
@@ -55,6 +57,8 @@ final class SubscriptionTable {
 
     /** Whether a renewal is queued and has not begun. It also covers later changes. */
     private boolean isRenewingImports;
+
+    private volatile boolean isDisconnected;
 
     SubscriptionTable(
             ConnectionName connection,
@@ -87,7 +91,8 @@ final class SubscriptionTable {
         if (pattern.tokenCount() > tokensMax()) {
             return refused(pattern, null) + ", too many tokens";
         }
-        if (bySid.size() >= subscriptionsMax()) {
+        if (bySid.size() >= subscriptionsMax()
+                || (group != null && !authorizer.account().hasRoomInImports(pattern, group))) {
             return TOO_MANY;
         }
         return null;
@@ -323,5 +328,22 @@ final class SubscriptionTable {
     private void count(int more) {
         writer.loopContext().traffic().subscriptions.add(more);
         stats.onSubscriptions(more);
+    }
+
+    @Override
+    public String account() {
+        return authorizer.account().name();
+    }
+
+    @Override
+    public void disconnectForFanOut() {
+        isDisconnected = true;
+        authorizer.account().importProbation().begin();
+        writer.outbound().abort(CloseReason.SLOW_CONSUMER_FAN_OUT);
+    }
+
+    @Override
+    public boolean isDisconnected() {
+        return isDisconnected;
     }
 }

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core;
 
 import io.stanchion.proto.Login;
+import org.jspecify.annotations.Nullable;
 
 /** Receives messages: a client's subscription, the streaming service, or a pending request. */
 @FunctionalInterface
@@ -25,5 +26,10 @@ public interface Subscriber {
     /** False while the backlog of this subscriber is so large that publishers should apply back-pressure. */
     default boolean isWritable() {
         return true;
+    }
+
+    /** The connection that has subscribed; null for a service or a pending request. */
+    default @Nullable Receiver receiver() {
+        return null;
     }
 }

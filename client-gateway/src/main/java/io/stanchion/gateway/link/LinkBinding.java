@@ -1,6 +1,8 @@
 package io.stanchion.gateway.link;
 
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
@@ -66,7 +68,7 @@ public final class LinkBinding {
     }
 
     /** What the router sees of the link. */
-    private final class Outlet implements LinkPeer {
+    private final class Outlet implements LinkPeer, Receiver {
         @Override
         public boolean accepts(Message message) {
             return !link.isClosed()
@@ -94,6 +96,27 @@ public final class LinkBinding {
         @Override
         public long roundTripNanos() {
             return link.roundTripNanos();
+        }
+
+        @Override
+        public Receiver receiver() {
+            return this;
+        }
+
+        @Override
+        public String account() {
+            return accountLink.account().name();
+        }
+
+        @Override
+        public void disconnectForFanOut() {
+            accountLink.account().importProbation().begin();
+            link.abort(CloseReason.SLOW_CONSUMER_FAN_OUT);
+        }
+
+        @Override
+        public boolean isDisconnected() {
+            return link.isClosed();
         }
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.gateway.net;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.AccountRules;
@@ -16,6 +17,8 @@ import io.stanchion.gateway.security.User;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,6 +103,34 @@ class GatewayAccountsTest {
                         "x",
                         "MSG from.news.culture 4 1",
                         "x");
+    }
+
+    private static String numbered(String operation, int count) {
+        return IntStream.range(0, count).mapToObj(operation::formatted).collect(Collectors.joining());
+    }
+
+    @Test
+    void shouldLimitTheQueueGroupsOfAnImportButNotTheirMembers() throws Exception {
+        shopImports(Kind.STREAM, "news", "a", Responses.DEFAULT);
+        RawClient shop = login("SHOP");
+        say(shop, numbered("SUB a g%1$d %1$d\r\n", 2048) + "SUB a g0 member\r\nSUB b further own\r\n");
+
+        shop.say("SUB a further x\r\n");
+
+        assertThat(shop.readLine()).isEqualTo("-ERR 'maximum subscriptions exceeded'");
+        say(shop, "UNSUB 1\r\nSUB a further x\r\n");
+    }
+
+    @Test
+    void shouldDisconnectAClientThatSubscribesToAnImportTooOftenOnProbation() throws Exception {
+        shopImports(Kind.STREAM, "news", "a", Responses.DEFAULT);
+        RawClient shop = login("SHOP");
+        say(shop, numbered("SUB a before%d\r\n", 600));
+        server.accounts().named("SHOP").importProbation().begin();
+
+        shop.say(numbered("SUB a %d\r\n", 513));
+
+        await().until(() -> server.accounts().named("SHOP").clients() == 0);
     }
 
     /** Subscriptions from before the reload get the imports too. */

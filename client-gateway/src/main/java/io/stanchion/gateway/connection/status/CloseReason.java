@@ -22,6 +22,7 @@ public enum CloseReason {
     SLOW_CONSUMER_PENDING_BYTES("Slow Consumer (Pending Bytes)"),
     SLOW_CONSUMER_WRITE_DEADLINE("Slow Consumer (Write Deadline)"),
     SLOW_CONSUMER_NODE_MEMORY("Slow Consumer (Node Memory)"),
+    SLOW_CONSUMER_FAN_OUT("Slow Consumer (Import Fan-Out)"),
     WRITE_ERROR("Write Error"),
     SERVER_SHUTDOWN("Server Shutdown"),
     KICKED("Kicked"),
@@ -62,6 +63,7 @@ public enum CloseReason {
     public boolean isSlowConsumer() {
         return this == SLOW_CONSUMER_PENDING_BYTES
                 || this == SLOW_CONSUMER_WRITE_DEADLINE
-                || this == SLOW_CONSUMER_NODE_MEMORY;
+                || this == SLOW_CONSUMER_NODE_MEMORY
+                || this == SLOW_CONSUMER_FAN_OUT;
     }
 }

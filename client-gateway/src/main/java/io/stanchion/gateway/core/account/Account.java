@@ -37,6 +37,7 @@ public final class Account {
     private final ClientMemory evictableMemory;
     private final AtomicInteger clients = new AtomicInteger();
     private final Set<AccountLink> links = ConcurrentHashMap.newKeySet();
+    private final ImportProbation importProbation = new ImportProbation(System::nanoTime);
 
     /** Guarded by the lock of {@link Accounts}. */
     private final Map<Import, ImportedService> services = new HashMap<>();
@@ -69,6 +70,10 @@ public final class Account {
 
     public List<Import> imports() {
         return rules.imports();
+    }
+
+    public ImportProbation importProbation() {
+        return importProbation;
     }
 
     public AccountRules.Limits limits() {
@@ -129,6 +134,12 @@ public final class Account {
             }
         }
         return () -> found.forEach(Interest::close);
+    }
+
+    /** False if this would be one queue group too many for an imported stream that the pattern covers. */
+    public boolean hasRoomInImports(Subject pattern, Subject queueGroup) {
+        return streams.stream()
+                .allMatch(stream -> stream.hasRoomFor(queueGroup) || stream.exportedPattern(pattern) == null);
     }
 
     /** The patterns of the subscriptions in other accounts that {@link #subscribeToImports} makes for this pattern. */
@@ -196,7 +207,7 @@ public final class Account {
         if (hasChanged) {
             streams = wantedStreams.stream()
                     .map(each -> new ImportedStream(
-                            each, accounts.named(each.exporter()).router()))
+                            each, accounts.named(each.exporter()).router(), importProbation))
                     .toList();
             links.forEach(AccountLink::subscribeToImports);
         }

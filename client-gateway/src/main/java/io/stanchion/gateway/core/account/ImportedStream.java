@@ -3,25 +3,46 @@ package io.stanchion.gateway.core.account;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.Job;
+import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Messages of another account that clients of this account can subscribe to, under local subjects. Immutable. */
+/** Messages of another account that clients of this account can subscribe to, under local subjects. Thread-safe. */
 final class ImportedStream {
+    /**
+     * The node of the publisher chooses a member of each queue group, and names the group in the message. It cannot disconnect the clients of this
+     * node, and forgetting 10 000 groups takes it seconds. So their number has a fixed limit.
+     */
+    private static final int GROUPS_MAX = 2048;
+
     private final Import definition;
     private final SubjectMapping back;
     private final Router exporter;
+    private final ImportProbation probation;
 
-    ImportedStream(Import definition, Router exporter) {
+    /** The number of subscriptions in each queue group. Guarded by this. */
+    private final Map<Subject, Integer> groupSizes = new ShrinkingMap<>();
+
+    /** All subscribers of a message need the same subject. A thread that sees an old value only maps again. */
+    private @Nullable Mapped last;
+
+    private record Mapped(Subject exported, Subject local) {}
+
+    ImportedStream(Import definition, Router exporter, ImportProbation probation) {
         this.definition = definition;
         this.back = definition.mapping().reversed();
         this.exporter = exporter;
+        this.probation = probation;
     }
 
     /** The part of this import that a client's pattern covers, as a pattern of the exporting account; null if there is no overlap. */
@@ -34,14 +55,52 @@ final class ImportedStream {
     /**
      * Subscribes in the exporting account to the part of this import that a client's pattern covers.
      *
-     * @return null if there is no overlap
+     * @return null if there is no overlap, or if the subscriber is not {@link #admit admitted}
      */
     @Nullable
     Interest subscribe(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
         Subject exported = exportedPattern(pattern);
-        return exported == null
-                ? null
-                : exporter.subscribe(exported, queueGroup, Scope.CLUSTER, new Importing(subscriber));
+        if (exported == null || !admit(subscriber.receiver(), queueGroup)) {
+            return null;
+        }
+        Interest interest = exporter.subscribe(exported, queueGroup, Scope.CLUSTER, new Importing(subscriber));
+        if (queueGroup == null) {
+            return interest;
+        }
+        AtomicBoolean isClosed = new AtomicBoolean();
+        return () -> {
+            if (!isClosed.getAndSet(true)) {
+                interest.close();
+                release(queueGroup);
+            }
+        };
+    }
+
+    synchronized boolean hasRoomFor(Subject queueGroup) {
+        return groupSizes.size() < GROUPS_MAX || groupSizes.containsKey(queueGroup);
+    }
+
+    /** Counts a subscription until {@link #release}. Returns false, and disconnects the receiver, if its account may not add it now. */
+    boolean admit(@Nullable Receiver receiver, @Nullable Subject queueGroup) {
+        boolean isAdmitted = probation.trySubscribe() && (queueGroup == null || tryJoin(queueGroup));
+        if (!isAdmitted && receiver != null) {
+            receiver.disconnectForFanOut();
+        }
+        return isAdmitted;
+    }
+
+    private synchronized boolean tryJoin(Subject queueGroup) {
+        boolean hasRoom = hasRoomFor(queueGroup);
+        if (hasRoom) {
+            groupSizes.merge(queueGroup, 1, Integer::sum);
+        }
+        return hasRoom;
+    }
+
+    synchronized void release(@Nullable Subject queueGroup) {
+        if (queueGroup != null) {
+            groupSizes.computeIfPresent(queueGroup, (name, size) -> size == 1 ? null : size - 1);
+        }
     }
 
     Router exporter() {
@@ -60,26 +119,41 @@ final class ImportedStream {
 
     /** The message under its subject in this account. */
     Message imported(Message message) {
-        return message.withSubjects(definition.mapping().apply(message.subject()), message.reply());
+        return message.withSubjects(localSubject(message.subject()), message.reply());
+    }
+
+    private Subject localSubject(Subject exported) {
+        Mapped known = last;
+        if (known == null || !known.exported.equals(exported)) {
+            known = new Mapped(exported, definition.mapping().apply(exported));
+            last = known;
+        }
+        return known.local;
     }
 
     private final class Importing implements Subscriber {
         private final Subscriber subscriber;
+        private final @Nullable Receiver receiver;
 
         Importing(Subscriber subscriber) {
             this.subscriber = subscriber;
+            this.receiver = subscriber.receiver();
         }
 
         @Override
         public boolean deliver(Message message) {
+            if (receiver != null && receiver.isDisconnected()) {
+                return false;
+            }
+            Job.onExported(message, receiver, 1);
             return exports(message) && Backpressure.tryExport(() -> subscriber.deliver(imported(message)));
         }
 
         @Override
         public void deliver(MessagePage page) {
+            Job.onExported(page, receiver, 1);
             if (page.recipient() == null || !page.recipient().isPrivate()) {
-                Backpressure.export(() ->
-                        subscriber.deliver(page.withSubject(definition.mapping().apply(page.subject()))));
+                Backpressure.export(() -> subscriber.deliver(page.withSubject(localSubject(page.subject()))));
             }
         }
 

@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.account;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.Job;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.core.forwarding.LinkPeer;
 import io.stanchion.gateway.core.forwarding.LoopMarker;
@@ -40,9 +41,13 @@ final class ImportedStreamLink implements LinkPeer {
             return;
         }
         RouterLink.Key key = new RouterLink.Key(exported, queueGroup, "");
+        if (!weights.containsKey(key) && (change < 0 || !stream.admit(peer.receiver(), queueGroup))) {
+            return; // not admitted, so the link is closing
+        }
         long weight = weights.getOrDefault(key, 0L) + change;
         if (weight == 0) {
             weights.remove(key);
+            stream.release(queueGroup);
         } else {
             weights.put(key, weight);
         }
@@ -55,6 +60,7 @@ final class ImportedStreamLink implements LinkPeer {
 
     void close(Executor removals) {
         inExporter.close(removals);
+        weights.keySet().forEach(key -> removals.execute(() -> stream.release(key.queueGroup())));
     }
 
     @Override
@@ -64,6 +70,7 @@ final class ImportedStreamLink implements LinkPeer {
 
     @Override
     public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
+        Job.onExported(message, peer.receiver(), Math.max(1, queueGroups.size()));
         Backpressure.export(() -> peer.send(stream.imported(message), queueGroups, ""));
     }
 

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.flow;
 
 import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.core.Receiver;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class Job {
     private int depth;
 
     private long beganNanos;
+    private long operationBeganNanos;
     private long untimedBytes;
     private long creditNanos;
     private volatile boolean isWaiting;
@@ -51,6 +53,19 @@ public final class Job {
             job.untimedBytes = 0;
         }
         return job.untimedBytes <= UNTIMED_BYTES_MAX;
+    }
+
+    /**
+     * The running job, if any, serves subscriptions of an importing account. See {@link ExportGuard}.
+     *
+     * @param exported the message or page that they match
+     * @param receiver null if they belong to no connection
+     */
+    public static void onExported(Object exported, @Nullable Receiver receiver, int subscriptions) {
+        Job job = running();
+        if (job != null && receiver != null) {
+            job.share.exports().onMatches(exported, receiver, subscriptions);
+        }
     }
 
     Backpressure backpressure() {
@@ -89,6 +104,7 @@ public final class Job {
             outer = running();
             RUNNING.set(this);
             beganNanos = share.nanoTime();
+            operationBeganNanos = beganNanos;
             untimedBytes = 0;
         }
         return true;
@@ -106,6 +122,12 @@ public final class Job {
         long now = share.nanoTime();
         share.charge(now - beganNanos);
         beganNanos = now;
+        endOperation(now);
+    }
+
+    private void endOperation(long nowNanos) {
+        share.exports().onOperation(operationBeganNanos, nowNanos);
+        operationBeganNanos = nowNanos;
     }
 
     /** To be called between two operations. After false, the job waits, and the work must return. */
@@ -115,6 +137,7 @@ public final class Job {
 
     /** @param nextBytes the size of the message that the next operation publishes */
     public boolean mayContinue(long nowNanos, int nextBytes) {
+        endOperation(nowNanos);
         if (!isWaiting && (backpressure.tryPause(share, nowNanos, nextBytes) || !hasTime(nowNanos))) {
             await();
         }

@@ -29,8 +29,11 @@ public final class TimeShare {
     /** The backlogs that jobs of this account have found full. */
     private final Set<Backlog> filled = new HashSet<>();
 
+    private final ExportGuard exports = new ExportGuard();
+
     private long leftNanos = TURN_NANOS;
     private boolean isScheduled;
+    private long scheduledNanos;
 
     public TimeShare(ScheduledExecutorService loop, LongSupplier nanoTime) {
         this.loop = loop;
@@ -43,6 +46,10 @@ public final class TimeShare {
 
     long leftNanos() {
         return leftNanos;
+    }
+
+    ExportGuard exports() {
+        return exports;
     }
 
     void charge(long nanos) {
@@ -75,15 +82,19 @@ public final class TimeShare {
     private void scheduleTurn(long delayNanos) {
         if (!isScheduled && !loop.isShutdown()) {
             isScheduled = true;
+            scheduledNanos = nanoTime();
             var unused = loop.schedule(this::takeTurn, delayNanos, TimeUnit.NANOSECONDS);
         }
     }
 
     /** A job that waits for a backlog keeps its place, so the publishers of a congested queue take turns too. */
     private void takeTurn() {
+        long now = nanoTime();
+        if (leftNanos <= 0) {
+            exports.onWaited(now - scheduledNanos);
+        }
         leftNanos = Math.min(TURN_NANOS, leftNanos + TURN_NANOS);
         try {
-            long now = nanoTime();
             for (Job job : waiting.toArray(Job[]::new)) {
                 if (leftNanos > 0 && job.isReady(now)) {
                     job.resume();

@@ -1,8 +1,10 @@
 package io.stanchion.gateway.core.forwarding;
 
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Subject;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The sending side of a link in one account. The router calls it on the thread of any publisher; no method may block. */
 public interface LinkPeer {
@@ -25,4 +27,9 @@ public interface LinkPeer {
 
     /** Of several other clusters with members of a queue group, the cluster with the lowest value gets the message. */
     long roundTripNanos();
+
+    /** The connection of the link; null if it has none of its own. */
+    default @Nullable Receiver receiver() {
+        return null;
+    }
 }

@@ -3,14 +3,21 @@ package io.stanchion.gateway.core.account;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.TaskQueue;
+import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
@@ -27,7 +34,7 @@ class ImportedStreamTest {
                 new Import(Kind.STREAM, "NEWS", SubjectMapping.of("news.*", "from.news.*"), Responses.DEFAULT);
         List<String> received = new ArrayList<>();
 
-        Interest interest = new ImportedStream(definition, news)
+        Interest interest = new ImportedStream(definition, news, new ImportProbation(() -> 0))
                 .subscribe(
                         Subject.of("from.>"),
                         null,
@@ -45,7 +52,8 @@ class ImportedStreamTest {
         Router news = new Accounts().named("NEWS").router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of(">", "from.>"), Responses.DEFAULT);
         List<Message> received = new ArrayList<>();
-        assertThat(new ImportedStream(definition, news).subscribe(Subject.of("from.>"), null, received::add))
+        assertThat(new ImportedStream(definition, news, new ImportProbation(() -> 0))
+                        .subscribe(Subject.of("from.>"), null, received::add))
                 .isNotNull();
         Login ann = new Login("ann", false);
         Subject inbox = Subject.of("_INBOX.ann");
@@ -54,5 +62,60 @@ class ImportedStreamTest {
         news.publish(new MessagePage(inbox, new byte[2], new int[] {1, 2}, Term.of(1), new Recipient(ann)));
 
         assertThat(received).isEmpty();
+    }
+
+    /** Each delivery takes 10 microseconds of a manual clock. */
+    private static final class Client implements Subscriber, Receiver {
+        long nanos;
+        boolean isDisconnected;
+
+        @Override
+        public boolean deliver(Message message) {
+            nanos += 10_000;
+            return true;
+        }
+
+        @Override
+        public Receiver receiver() {
+            return this;
+        }
+
+        @Override
+        public String account() {
+            return "SHOP";
+        }
+
+        @Override
+        public void disconnectForFanOut() {
+            isDisconnected = true;
+        }
+
+        @Override
+        public boolean isDisconnected() {
+            return isDisconnected;
+        }
+    }
+
+    @Test
+    void shouldStopServingAClientWhoseSubscriptionsHoldUpTheExporter() {
+        Router news = new Accounts().named("NEWS").router();
+        Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of("a", "a"), Responses.DEFAULT);
+        ImportedStream stream = new ImportedStream(definition, news, new ImportProbation(() -> 0));
+        Client client = new Client();
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(stream.subscribe(Subject.of("a"), null, client)).isNotNull();
+        }
+        EmbeddedChannel loop = new EmbeddedChannel();
+        TaskQueue exporter =
+                new TaskQueue(new TimeShare(loop.eventLoop(), () -> client.nanos), Backpressure.Policy.CLIENT);
+        Message message = new Message(Subject.of("a"), null, 0, Unpooled.EMPTY_BUFFER, null, Sender.remote(""));
+
+        for (int i = 0; i < 200; i++) {
+            exporter.execute(() -> news.publish(message));
+            loop.runPendingTasks();
+        }
+
+        assertThat(client.isDisconnected).isTrue();
+        assertThat(client.nanos).isBetween(250_000_000L, 300_000_000L);
     }
 }
