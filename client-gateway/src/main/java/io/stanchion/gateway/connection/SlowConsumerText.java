@@ -19,8 +19,9 @@ final class SlowConsumerText {
                         + "s exceeded with " + outbound.pendingChunks() + " chunks of " + outbound.pendingBytes()
                         + " total bytes.");
             case SLOW_CONSUMER_FAN_OUT ->
-                Optional.of("Slow Consumer Detected: its account has so many subscriptions to one imported subject"
-                        + " that they hold up the exporter; use fewer, or spread them over more nodes");
+                Optional.of(
+                        "Slow Consumer Detected: its account has more subscriptions or queue groups for imported streams"
+                                + " than this node can serve without delaying the exporter; use fewer, or spread them over more nodes");
             default -> Optional.empty();
         };
     }

@@ -5,6 +5,7 @@ import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.connection.status.InterestStatus;
+import io.stanchion.gateway.core.ImportProbation;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
@@ -331,14 +332,13 @@ final class SubscriptionTable implements Receiver {
     }
 
     @Override
-    public String account() {
-        return authorizer.account().name();
+    public ImportProbation probation() {
+        return authorizer.account().importProbation();
     }
 
     @Override
     public void disconnectForFanOut() {
         isDisconnected = true;
-        authorizer.account().importProbation().begin();
         writer.outbound().abort(CloseReason.SLOW_CONSUMER_FAN_OUT);
     }
 

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.ImportProbation;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
@@ -104,13 +105,12 @@ public final class LinkBinding {
         }
 
         @Override
-        public String account() {
-            return accountLink.account().name();
+        public ImportProbation probation() {
+            return accountLink.account().importProbation();
         }
 
         @Override
         public void disconnectForFanOut() {
-            accountLink.account().importProbation().begin();
             link.abort(CloseReason.SLOW_CONSUMER_FAN_OUT);
         }
 

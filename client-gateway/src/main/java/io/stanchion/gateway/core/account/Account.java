@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.ImportProbation;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
@@ -207,7 +208,7 @@ public final class Account {
         if (hasChanged) {
             streams = wantedStreams.stream()
                     .map(each -> new ImportedStream(
-                            each, accounts.named(each.exporter()).router(), importProbation))
+                            each, accounts.named(each.exporter()).router()))
                     .toList();
             links.forEach(AccountLink::subscribeToImports);
         }

@@ -9,7 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.Job;
+import io.stanchion.gateway.core.flow.ExportGuard;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
@@ -28,7 +28,6 @@ final class ImportedStream {
     private final Import definition;
     private final SubjectMapping back;
     private final Router exporter;
-    private final ImportProbation probation;
 
     /** The number of subscriptions in each queue group. Guarded by this. */
     private final Map<Subject, Integer> groupSizes = new ShrinkingMap<>();
@@ -38,11 +37,10 @@ final class ImportedStream {
 
     private record Mapped(Subject exported, Subject local) {}
 
-    ImportedStream(Import definition, Router exporter, ImportProbation probation) {
+    ImportedStream(Import definition, Router exporter) {
         this.definition = definition;
         this.back = definition.mapping().reversed();
         this.exporter = exporter;
-        this.probation = probation;
     }
 
     /** The part of this import that a client's pattern covers, as a pattern of the exporting account; null if there is no overlap. */
@@ -82,7 +80,8 @@ final class ImportedStream {
 
     /** Counts a subscription until {@link #release}. Returns false, and disconnects the receiver, if its account may not add it now. */
     boolean admit(@Nullable Receiver receiver, @Nullable Subject queueGroup) {
-        boolean isAdmitted = probation.trySubscribe() && (queueGroup == null || tryJoin(queueGroup));
+        boolean isAdmitted = (receiver == null || receiver.probation().trySubscribe())
+                && (queueGroup == null || tryJoin(queueGroup));
         if (!isAdmitted && receiver != null) {
             receiver.disconnectForFanOut();
         }
@@ -142,19 +141,26 @@ final class ImportedStream {
 
         @Override
         public boolean deliver(Message message) {
-            if (receiver != null && receiver.isDisconnected()) {
+            if (isDisconnected()) {
                 return false;
             }
-            Job.onExported(message, receiver, 1);
+            ExportGuard.onExported(message, receiver, 1);
             return exports(message) && Backpressure.tryExport(() -> subscriber.deliver(imported(message)));
         }
 
         @Override
         public void deliver(MessagePage page) {
-            Job.onExported(page, receiver, 1);
+            if (isDisconnected()) {
+                return;
+            }
+            ExportGuard.onExported(page, receiver, 1);
             if (page.recipient() == null || !page.recipient().isPrivate()) {
                 Backpressure.export(() -> subscriber.deliver(page.withSubject(localSubject(page.subject()))));
             }
+        }
+
+        private boolean isDisconnected() {
+            return receiver != null && receiver.isDisconnected();
         }
 
         @Override

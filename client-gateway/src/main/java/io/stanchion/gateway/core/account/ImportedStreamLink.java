@@ -3,7 +3,7 @@ package io.stanchion.gateway.core.account;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.Job;
+import io.stanchion.gateway.core.flow.ExportGuard;
 import io.stanchion.gateway.core.forwarding.Hop;
 import io.stanchion.gateway.core.forwarding.LinkPeer;
 import io.stanchion.gateway.core.forwarding.LoopMarker;
@@ -70,7 +70,7 @@ final class ImportedStreamLink implements LinkPeer {
 
     @Override
     public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
-        Job.onExported(message, peer.receiver(), Math.max(1, queueGroups.size()));
+        ExportGuard.onExported(message, peer.receiver(), Math.max(1, queueGroups.size()));
         Backpressure.export(() -> peer.send(stream.imported(message), queueGroups, ""));
     }
 

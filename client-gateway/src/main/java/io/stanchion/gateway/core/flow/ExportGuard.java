@@ -1,23 +1,29 @@
 package io.stanchion.gateway.core.flow;
 
+import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.core.ImportProbation;
 import io.stanchion.gateway.core.Receiver;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects the {@link TimeShare} of an account from the accounts that import its streams. Their subscriptions are in the exporter's router, so
+ * Protects the time of an account on one thread from the accounts that import its streams. Their subscriptions are in the exporter's router, so
  * 30 000 of them cost the exporter several milliseconds for each message. A queue in between would only postpone the problem.
  *
  * <p>An importer may always have 512 matches for a message, and any number while the exporter has time to spare. If larger fan-outs take more than
  * half of the exporter's time for 250 ms, the importer is a slow consumer: its connections with the most matches are closed until 512 are left.
- * Owned by the event loop.
+ * Owned by that thread.
  */
-final class ExportGuard {
+public final class ExportGuard {
     static final int MATCHES_MAX = 512;
 
     private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Set while a thread without jobs runs an operation. */
+    private static final FastThreadLocal<@Nullable ExportGuard> RUNNING = new FastThreadLocal<>();
 
     // The present operation: its first message with a large fan-out, or else its latest one
     private @Nullable Object message;
@@ -31,13 +37,36 @@ final class ExportGuard {
     private long fanOutNanos;
     private long waitedNanos;
 
+    ExportGuard() {}
+
     /**
-     * Counts subscriptions of an importer.
+     * Any thread: the caller serves subscriptions of an importer.
      *
      * @param exported the message or page that they match
+     * @param receiver null if they belong to no connection
      */
+    public static void onExported(Object exported, @Nullable Receiver receiver, int subscriptions) {
+        Job job = Job.running();
+        ExportGuard guard = job == null ? RUNNING.getIfExists() : job.share().exports();
+        if (guard != null && receiver != null) {
+            guard.onMatches(exported, receiver, subscriptions);
+        }
+    }
+
+    /** Runs an operation of the exporter outside of a {@link Job}. */
+    void run(Runnable operation, LongSupplier nanoTime) {
+        long start = nanoTime.getAsLong();
+        RUNNING.set(this);
+        try {
+            operation.run();
+        } finally {
+            RUNNING.set(null);
+            onOperation(start, nanoTime.getAsLong());
+        }
+    }
+
     @SuppressWarnings("ReferenceEquality") // one operation can publish many equal messages
-    void onMatches(Object exported, Receiver receiver, int count) {
+    private void onMatches(Object exported, Receiver receiver, int count) {
         if (exported != message) {
             if (matches > MATCHES_MAX) {
                 return;
@@ -60,7 +89,7 @@ final class ExportGuard {
 
     /** The exporter had work, but the thread served others. That is not time to spare. */
     void onWaited(long nanos) {
-        waitedNanos += withoutPauses(nanos);
+        waitedNanos += discountPause(nanos);
     }
 
     /** Called after each operation of the exporter. */
@@ -78,7 +107,7 @@ final class ExportGuard {
             beganNanos = startNanos;
             waitedNanos = 0;
         }
-        fanOutNanos += withoutPauses(endNanos - startNanos);
+        fanOutNanos += discountPause(endNanos - startNanos);
         long elapsed = endNanos - beganNanos;
         if (2 * fanOutNanos <= elapsed - waitedNanos) {
             endWindow();
@@ -96,17 +125,20 @@ final class ExportGuard {
     }
 
     private static void disconnectLargest(Map<Receiver, Integer> counted) {
-        Map<String, Integer> byAccount = new HashMap<>();
+        Map<ImportProbation, Integer> byAccount = new HashMap<>();
         counted.entrySet().stream().sorted(Map.Entry.comparingByValue()).forEachOrdered(each -> {
             Receiver receiver = each.getKey();
-            if (byAccount.merge(receiver.account(), each.getValue(), Integer::sum) > MATCHES_MAX) {
+            if (byAccount.merge(receiver.probation(), each.getValue(), Integer::sum) > MATCHES_MAX) {
+                receiver.probation().begin();
                 receiver.disconnectForFanOut();
             }
         });
     }
 
-    /** A measured time may include a pause of the process. */
-    private static long withoutPauses(long nanos) {
-        return Math.min(nanos, TimeShare.DEBT_NANOS_MAX);
+    /** A measured time may include a pause of the process. Returns the part that counts, and takes the rest out of the window. */
+    private long discountPause(long nanos) {
+        long counted = Math.min(nanos, TimeShare.DEBT_NANOS_MAX);
+        beganNanos += nanos - counted;
+        return counted;
     }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,12 +40,15 @@ public final class FanOutQueue {
     private final String account = Long.toString(NUMBERS.incrementAndGet());
 
     private final Consumer<Message> publish;
+    private final LongSupplier nanoTime;
+    private final ExportGuard exports = new ExportGuard();
     private final Map<Subject, Integer> queuedBySubject = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean isDropLogged = new AtomicBoolean();
 
-    public FanOutQueue(Consumer<Message> publish) {
+    public FanOutQueue(Consumer<Message> publish, LongSupplier nanoTime) {
         this.publish = publish;
+        this.nanoTime = nanoTime;
     }
 
     /** If true, the next message with this subject must be queued too. */
@@ -96,7 +100,7 @@ public final class FanOutQueue {
 
     private void publishQueued(Message message, long size) {
         try {
-            publish.accept(message);
+            exports.run(() -> publish.accept(message), nanoTime);
         } finally {
             message.content().release();
             queuedBySubject.computeIfPresent(message.subject(), (subject, count) -> count == 1 ? null : count - 1);

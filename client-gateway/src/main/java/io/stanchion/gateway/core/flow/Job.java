@@ -1,7 +1,6 @@
 package io.stanchion.gateway.core.flow;
 
 import io.netty.util.concurrent.FastThreadLocal;
-import io.stanchion.gateway.core.Receiver;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,19 +52,6 @@ public final class Job {
             job.untimedBytes = 0;
         }
         return job.untimedBytes <= UNTIMED_BYTES_MAX;
-    }
-
-    /**
-     * The running job, if any, serves subscriptions of an importing account. See {@link ExportGuard}.
-     *
-     * @param exported the message or page that they match
-     * @param receiver null if they belong to no connection
-     */
-    public static void onExported(Object exported, @Nullable Receiver receiver, int subscriptions) {
-        Job job = running();
-        if (job != null && receiver != null) {
-            job.share.exports().onMatches(exported, receiver, subscriptions);
-        }
     }
 
     Backpressure backpressure() {

@@ -48,7 +48,7 @@ public final class Router implements MessageBus {
 
     private final InterestTable table;
     private final RoutedReplies replies;
-    private final FanOutQueue fanOut = new FanOutQueue(this::publishNow);
+    private final FanOutQueue fanOut = new FanOutQueue(this::publishNow, this::nanoTime);
     private final LongSupplier nanoTime;
     private final Consumer<LocalInterest> onClosed;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.gateway.core.ImportProbation;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
@@ -34,7 +35,7 @@ class ImportedStreamTest {
                 new Import(Kind.STREAM, "NEWS", SubjectMapping.of("news.*", "from.news.*"), Responses.DEFAULT);
         List<String> received = new ArrayList<>();
 
-        Interest interest = new ImportedStream(definition, news, new ImportProbation(() -> 0))
+        Interest interest = new ImportedStream(definition, news)
                 .subscribe(
                         Subject.of("from.>"),
                         null,
@@ -52,8 +53,7 @@ class ImportedStreamTest {
         Router news = new Accounts().named("NEWS").router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of(">", "from.>"), Responses.DEFAULT);
         List<Message> received = new ArrayList<>();
-        assertThat(new ImportedStream(definition, news, new ImportProbation(() -> 0))
-                        .subscribe(Subject.of("from.>"), null, received::add))
+        assertThat(new ImportedStream(definition, news).subscribe(Subject.of("from.>"), null, received::add))
                 .isNotNull();
         Login ann = new Login("ann", false);
         Subject inbox = Subject.of("_INBOX.ann");
@@ -66,6 +66,7 @@ class ImportedStreamTest {
 
     /** Each delivery takes 10 microseconds of a manual clock. */
     private static final class Client implements Subscriber, Receiver {
+        final ImportProbation probation = new ImportProbation(() -> 0);
         long nanos;
         boolean isDisconnected;
 
@@ -81,8 +82,8 @@ class ImportedStreamTest {
         }
 
         @Override
-        public String account() {
-            return "SHOP";
+        public ImportProbation probation() {
+            return probation;
         }
 
         @Override
@@ -100,7 +101,7 @@ class ImportedStreamTest {
     void shouldStopServingAClientWhoseSubscriptionsHoldUpTheExporter() {
         Router news = new Accounts().named("NEWS").router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of("a", "a"), Responses.DEFAULT);
-        ImportedStream stream = new ImportedStream(definition, news, new ImportProbation(() -> 0));
+        ImportedStream stream = new ImportedStream(definition, news);
         Client client = new Client();
         for (int i = 0; i < 1_000; i++) {
             assertThat(stream.subscribe(Subject.of("a"), null, client)).isNotNull();

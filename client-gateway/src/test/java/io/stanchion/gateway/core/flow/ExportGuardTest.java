@@ -1,12 +1,20 @@
 package io.stanchion.gateway.core.flow;
 
 import static io.stanchion.gateway.core.flow.ExportGuard.MATCHES_MAX;
+import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.gateway.core.ImportProbation;
+import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Receiver;
+import io.stanchion.gateway.core.Subject;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +24,7 @@ class ExportGuardTest {
     private final TaskQueue exporter =
             new TaskQueue(new TimeShare(loop.eventLoop(), () -> nanos), Backpressure.Policy.CLIENT);
     private final List<Client> connected = new ArrayList<>();
+    private final Map<String, ImportProbation> probations = new HashMap<>();
 
     private final class Client implements Receiver {
         private final String account;
@@ -27,8 +36,8 @@ class ExportGuardTest {
         }
 
         @Override
-        public String account() {
-            return account;
+        public ImportProbation probation() {
+            return probations.computeIfAbsent(account, name -> new ImportProbation(() -> nanos));
         }
 
         @Override
@@ -54,7 +63,7 @@ class ExportGuardTest {
 
     private void exportMessage() {
         Object message = new Object();
-        connected.forEach(client -> Job.onExported(message, client, client.subscriptions));
+        connected.forEach(client -> ExportGuard.onExported(message, client, client.subscriptions));
     }
 
     private void publish(int messages, int busyMillis, int waitingMillis, int idleMillis) {
@@ -133,5 +142,35 @@ class ExportGuardTest {
         }
 
         assertThat(connected).containsExactly(small);
+    }
+
+    @Test
+    void shouldNotTakeRepeatedLongOperationsForPausesOfTheProcess() {
+        connect("eve", 1_000_000);
+
+        publish(4, 300, 0, 0);
+
+        assertThat(connected).isEmpty();
+    }
+
+    @Test
+    void shouldAlsoProtectTheMessagesOfTheClusterItself() throws InterruptedException {
+        connect("eve", 30_000);
+        int messages = 30;
+        CountDownLatch published = new CountDownLatch(messages);
+        FanOutQueue queue = new FanOutQueue(
+                message -> {
+                    exportMessage();
+                    pass(10);
+                    published.countDown();
+                },
+                () -> nanos);
+
+        for (int i = 0; i < messages; i++) {
+            queue.add(new Message(Subject.of("news"), null, 0, Unpooled.EMPTY_BUFFER));
+        }
+
+        assertThat(published.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+        assertThat(connected).isEmpty();
     }
 }

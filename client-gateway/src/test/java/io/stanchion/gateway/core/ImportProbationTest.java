@@ -1,6 +1,6 @@
-package io.stanchion.gateway.core.account;
+package io.stanchion.gateway.core;
 
-import static io.stanchion.gateway.core.account.ImportProbation.SUBSCRIPTIONS_MAX;
+import static io.stanchion.gateway.core.ImportProbation.SUBSCRIPTIONS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.IntStream;
@@ -19,7 +19,7 @@ class ImportProbationTest {
     }
 
     @Test
-    void shouldLimitNewSubscriptionsForAFixedTimeHoweverOftenClientsRetry() {
+    void shouldLimitNewSubscriptionsForAFixedTime() {
         assertThat(admitted()).isEqualTo(ATTEMPTS);
 
         probation.begin();

@@ -1,4 +1,4 @@
-package io.stanchion.gateway.core.account;
+package io.stanchion.gateway.core;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -16,12 +16,12 @@ public final class ImportProbation {
     private long endNanos;
     private int subscriptions;
 
-    ImportProbation(LongSupplier nanoTime) {
+    public ImportProbation(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.endNanos = nanoTime.getAsLong();
     }
 
-    /** Does not extend a running probation, or clients that retry would never get back in. */
+    /** Does not extend a running probation. */
     public synchronized void begin() {
         if (isOver()) {
             endNanos = nanoTime.getAsLong() + NANOS;
@@ -29,7 +29,7 @@ public final class ImportProbation {
         }
     }
 
-    synchronized boolean trySubscribe() {
+    public synchronized boolean trySubscribe() {
         return isOver() || ++subscriptions <= SUBSCRIPTIONS_MAX;
     }
 
