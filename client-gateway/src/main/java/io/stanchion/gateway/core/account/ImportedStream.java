@@ -172,5 +172,10 @@ final class ImportedStream {
         public boolean isWritable() {
             return subscriber.isWritable();
         }
+
+        @Override
+        public @Nullable Receiver receiver() {
+            return receiver;
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ExportGuard;
@@ -77,6 +78,11 @@ final class ImportedStreamLink implements LinkPeer {
     @Override
     public boolean isWritable() {
         return peer.isWritable();
+    }
+
+    @Override
+    public @Nullable Receiver receiver() {
+        return peer.receiver();
     }
 
     @Override

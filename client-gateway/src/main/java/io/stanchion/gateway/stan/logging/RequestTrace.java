@@ -2,6 +2,7 @@ package io.stanchion.gateway.stan.logging;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.WireReader;
 import io.stanchion.gateway.stan.codec.PubAcks;
@@ -12,6 +13,7 @@ import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.proto.stan.SubscriptionRequest;
 import io.stanchion.proto.stan.UnsubscribeRequest;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,11 @@ public final class RequestTrace implements Subscriber {
     @Override
     public boolean isWritable() {
         return served.isWritable();
+    }
+
+    @Override
+    public @Nullable Receiver receiver() {
+        return served.receiver();
     }
 
     public static Subscriber connects(Subscriber served, RefusalLog names) {

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.StreamingGuard;
 import io.stanchion.gateway.core.Subject;
@@ -45,6 +46,11 @@ record AdmittingBus(MessageBus bus, BooleanSupplier admission) implements Messag
         @Override
         public boolean isWritable() {
             return subscriber.isWritable();
+        }
+
+        @Override
+        public @Nullable Receiver receiver() {
+            return subscriber.receiver();
         }
     }
 
