@@ -125,7 +125,7 @@ class GatewayAccountsTest {
     void shouldDisconnectAClientThatSubscribesToAnImportTooOftenOnProbation() throws Exception {
         shopImports(Kind.STREAM, "news", "a", Responses.DEFAULT);
         RawClient shop = login("SHOP");
-        say(shop, numbered("SUB a before%d\r\n", 600));
+        say(shop, numbered("SUB a earlier%d\r\n", 600));
         server.accounts().named("SHOP").importProbation().begin();
 
         shop.say(numbered("SUB a %d\r\n", 513));

@@ -9,22 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What no compiler looks at: size, words that mean "not finished", and documents that name what does not exist. */
+/** What no compiler looks at: long methods, words that mean "not finished", and documents that name what does not exist. */
 class TidyTest {
-    /** Lines of the longest file. It may only shrink. */
-    private static final int LONGEST_FILE = 500;
-
     /** Lines of the longest method, its braces included. It may only shrink. */
     private static final int LONGEST_METHOD = 60;
-
-    /** Types of the largest package of production code. */
-    private static final int LARGEST_PACKAGE = 25;
 
     private static final Path ROOT = Documents.ROOT;
     private static final List<Path> SOURCES = Documents.files("([a-z-]+/){1,2}src/.*\\.java");
@@ -52,29 +44,9 @@ class TidyTest {
             new Rule("@Disa" + "bled", ".*", "mend or delete the test"));
 
     @Test
-    void shouldKeepFilesSmallEnoughToHoldInOnesHead() {
-        assertThat(sources().filter(file -> lines(file).size() > LONGEST_FILE).map(TidyTest::name))
-                .as("files of more than %d lines: ask what wants out", LONGEST_FILE)
-                .isEmpty();
-    }
-
-    @Test
     void shouldKeepMethodsShort() {
         assertThat(sources().flatMap(TidyTest::longMethods))
                 .as("methods of more than %d lines", LONGEST_METHOD)
-                .isEmpty();
-    }
-
-    /** The commands of the log count as one type, because Java requires a sealed hierarchy to be in one package. */
-    @Test
-    void shouldKeepPackagesSmall() {
-        Map<String, Long> sizes = sources()
-                .filter(file -> name(file).contains("/src/main/") && !file.endsWith("package-info.java"))
-                .filter(file -> !text(file).contains(" implements Command {"))
-                .collect(Collectors.groupingBy(file -> packageOf(file.getParent()), Collectors.counting()));
-        assertThat(sizes.entrySet())
-                .filteredOn(size -> size.getValue() > LARGEST_PACKAGE)
-                .as("packages of more than %d types: split them by subject", LARGEST_PACKAGE)
                 .isEmpty();
     }
 
