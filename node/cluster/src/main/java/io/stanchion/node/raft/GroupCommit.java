@@ -9,10 +9,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An idle gateway sends at once. While a batch is in flight, and while its publishers are awaited ({@link Linger}), a small amount of work
  * stays in the queue and grows. Large messages also stay there while many bytes are in flight, so that other work can pass them.
+ *
+ * <p>Nothing can pass them in the log. If three nodes each have 2 MB in flight and the cluster stores 20 MB per second, every request takes 300 ms.
+ * More bytes in flight then add delay and no throughput. So, as in TCP Vegas, the limit shrinks while round trips are much longer than the shortest.
  */
 final class GroupCommit {
     /** A batch with this fraction (a quarter) of the maximum number of items is large, however few bytes they have. */
     private static final int PIPELINED_ITEMS_PART = 4;
+
+    /** A round trip that exceeds the shortest one by this much means that the log is congested. */
+    private static final long QUEUEING_NANOS_MAX = 100_000_000L;
 
     private final LogSettings settings;
     private final ProposalQueue waiting;
@@ -23,6 +29,8 @@ final class GroupCommit {
     private final Queue<ApplyWindow.Charges> unanswered = new ArrayDeque<>();
 
     private long unansweredBytes;
+    private long shortestRoundTripNanos = Long.MAX_VALUE;
+    private boolean isCongested;
 
     /** The result of {@link #worthwhileItems} when the working thread became idle. */
     private volatile long wakingItems;
@@ -86,12 +94,15 @@ final class GroupCommit {
     }
 
     private @Nullable ProposalItem peek() {
-        return unansweredBytes < settings.inFlightBytesMax() ? waiting.peek() : waiting.peekSmall();
+        long bytesMax = isCongested ? settings.congestedBytesMax() : settings.inFlightBytesMax();
+        return unansweredBytes < bytesMax ? waiting.peek() : waiting.peekSmall();
     }
 
     /** The oldest batch in flight was answered. */
     void onAnswered(LogBatch batch, long now) {
         unansweredBytes -= batch.bytes();
+        shortestRoundTripNanos = Math.min(shortestRoundTripNanos, batch.ageNanos(now));
+        isCongested = batch.ageNanos(now) - shortestRoundTripNanos > QUEUEING_NANOS_MAX;
         unanswered.remove().release(batch.applyMicros());
         if (unanswered.isEmpty()) {
             linger.begin(batch, waiting, now);

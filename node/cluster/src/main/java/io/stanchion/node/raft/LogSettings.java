@@ -65,4 +65,9 @@ public record LogSettings(
     long inFlightBytesMax() {
         return (long) batchBytesMax * batchesInFlightMax;
     }
+
+    /** The same while the log is congested. One full batch of large messages reaches this limit. */
+    long congestedBytesMax() {
+        return batchBytesMax / 2;
+    }
 }
