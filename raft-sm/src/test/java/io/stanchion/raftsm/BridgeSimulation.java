@@ -18,7 +18,7 @@ import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.StartDelivery;
 import io.stanchion.raftsm.delivery.Delivery;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.model.Channel;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.stanchion.proto.Login;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
-import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSession;
@@ -29,7 +29,7 @@ import io.stanchion.raftsm.command.SetPatternLimits;
 import io.stanchion.raftsm.command.StartDelivery;
 import io.stanchion.raftsm.command.Subscribe;
 import io.stanchion.raftsm.command.Tick;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.ConsumerName;
@@ -113,15 +113,15 @@ final class CommandGenerator {
         };
     }
 
-    private Append append(MachineState state) {
-        List<Append.Publisher> publishers = new ArrayList<>();
+    private ChannelAppend append(MachineState state) {
+        List<ChannelAppend.Publisher> publishers = new ArrayList<>();
         int total = 0;
         for (int i = random.nextInt(1, 4); i > 0; i--) {
             String client = random.nextInt(12) == 0 ? "mallory" : pick(CLIENTS);
             ByteString connId = random.nextInt(4) == 0 ? connId(client) : ByteString.EMPTY;
             int count = random.nextInt(1, random.nextInt(10) == 0 ? 20 : 4);
             long connectedNanos = count < 3 ? 0 : count;
-            publishers.add(new Append.Publisher(
+            publishers.add(new ChannelAppend.Publisher(
                     connId,
                     client,
                     count,
@@ -132,7 +132,7 @@ final class CommandGenerator {
                     linkEpoch(state)));
             total += count;
         }
-        return new Append(channel(), publishers, Script.records(total, random.nextInt(2, 30)));
+        return new ChannelAppend(channel(), publishers, Script.records(total, random.nextInt(2, 30)));
     }
 
     /** Mostly none, often a current one, and sometimes one that has just ended. */
@@ -151,10 +151,10 @@ final class CommandGenerator {
     }
 
     /** So many messages that a subscriber has to work for a while. */
-    Append burst() {
+    ChannelAppend burst() {
         int count = random.nextInt(20, 80);
-        List<Append.Publisher> publishers = List.of(new Append.Publisher(ByteString.EMPTY, pick(CLIENTS), count));
-        return new Append(channel(), publishers, Script.records(count, 2));
+        List<ChannelAppend.Publisher> publishers = List.of(new ChannelAppend.Publisher(ByteString.EMPTY, pick(CLIENTS), count));
+        return new ChannelAppend(channel(), publishers, Script.records(count, 2));
     }
 
     private Subscribe subscribe() {

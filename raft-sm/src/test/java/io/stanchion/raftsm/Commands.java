@@ -31,7 +31,7 @@ import io.stanchion.proto.command.SubscribeProto;
 import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.command.Ack;
-import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
@@ -69,7 +69,7 @@ public final class Commands {
 
     public static CommandProto encode(Command command) {
         CommandProto.Builder proto = CommandProto.newBuilder();
-        if (command instanceof Append append) {
+        if (command instanceof ChannelAppend append) {
             proto.setAppend(encode(append));
         } else if (command instanceof Ack ack) {
             proto.setAck(AckProto.newBuilder()
@@ -172,7 +172,7 @@ public final class Commands {
                 .build();
     }
 
-    private static AppendProto encode(Append append) {
+    private static AppendProto encode(ChannelAppend append) {
         AppendProto.Builder proto =
                 AppendProto.newBuilder().setChannel(append.channel()).setRecords(append.records());
         append.publishers()

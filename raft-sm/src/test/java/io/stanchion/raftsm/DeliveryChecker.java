@@ -3,7 +3,7 @@ package io.stanchion.raftsm;
 import static io.stanchion.raftsm.Oracle.require;
 
 import io.stanchion.proto.command.DeadLetterReply;
-import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.Span;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.model.Channel;

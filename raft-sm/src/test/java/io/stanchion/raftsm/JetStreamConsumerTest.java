@@ -17,7 +17,7 @@ import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
-import io.stanchion.raftsm.store.codec.CorruptMessageException;
+import io.stanchion.raftsm.store.CorruptMessageException;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -27,9 +27,9 @@ import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.model.consumer.ConsumerScan;
-import io.stanchion.raftsm.model.stream.Work;
-import io.stanchion.raftsm.store.codec.CorruptMessageException;
+import io.stanchion.raftsm.model.ConsumerScan;
+import io.stanchion.raftsm.model.WorkBudget;
+import io.stanchion.raftsm.store.CorruptMessageException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -292,7 +292,7 @@ final class JetStreamLeader implements JetStreamSink {
     public void scan(
             long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult) {
         Runnable finish = () -> startScan(member, onStarted, request -> {
-            ScanResult result = ConsumerScan.run(request, log.content(), Work.unlimited());
+            ScanResult result = ConsumerScan.run(request, log.content(), WorkBudget.unlimited());
             otherThreads.add(() -> onResult.accept(result));
         });
         if (++scans % 3 == 0) { // these exceed their first turn

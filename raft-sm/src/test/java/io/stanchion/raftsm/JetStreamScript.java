@@ -40,11 +40,11 @@ import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.Status;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.consumer.ConsumerScan;
+import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.model.stream.StreamContent;
-import io.stanchion.raftsm.model.stream.Work;
+import io.stanchion.raftsm.model.Stream;
+import io.stanchion.raftsm.model.StreamContent;
+import io.stanchion.raftsm.model.WorkBudget;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -267,7 +267,7 @@ final class JetStreamScript implements JetStreamSink {
         }
         StreamContent content = stream.content();
         return content.messages() + " of at most " + stream.config().getMaxMsgs() + ": "
-                + content.matches(SubjectFilter.ALL, 1, content.last(), Integer.MAX_VALUE, Work.unlimited())
+                + content.matches(SubjectFilter.ALL, 1, content.last(), Integer.MAX_VALUE, WorkBudget.unlimited())
                         .ranges() + " | consumers " + stream.consumers().count();
     }
 
@@ -329,7 +329,7 @@ final class JetStreamScript implements JetStreamSink {
             ScanRequest request = consumers.ownerOf(member) == null ? null : onStarted.get();
             Stream stream = request == null ? null : state.get().streams().byId(request.channelId());
             if (request != null && stream != null) {
-                onResult.accept(ConsumerScan.run(request, stream.content(), Work.unlimited()));
+                onResult.accept(ConsumerScan.run(request, stream.content(), WorkBudget.unlimited()));
             }
         });
     }

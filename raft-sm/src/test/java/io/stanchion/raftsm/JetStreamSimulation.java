@@ -15,8 +15,8 @@ import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.JetStreamLeader.Sent;
-import io.stanchion.raftsm.model.stream.StreamContent;
-import io.stanchion.raftsm.model.stream.Work;
+import io.stanchion.raftsm.model.StreamContent;
+import io.stanchion.raftsm.model.WorkBudget;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -410,7 +410,7 @@ final class JetStreamSimulation {
         assertThat(content.contains(sent.sequence())).as("%s is stored", sent).isTrue();
         if (sent.deliveries() == 1 && sent.sequence() + 1 >= client.start) {
             long following = sent.sequence() < content.last()
-                    ? content.count(client.filter, sent.sequence() + 1, Work.unlimited())
+                    ? content.count(client.filter, sent.sequence() + 1, WorkBudget.unlimited())
                     : 0;
             assertThat(sent.pending()).as("the messages after %s", sent).isEqualTo(following);
         }

@@ -3,16 +3,16 @@ package io.stanchion.raftsm;
 import io.stanchion.proto.command.ImportReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.DeadLetter;
 import io.stanchion.raftsm.command.ExpireChannel;
 import io.stanchion.raftsm.command.ImportMessages;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.command.ApplyContext;
+import io.stanchion.raftsm.command.Outcome;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
@@ -64,9 +64,9 @@ final class Oracle {
     }
 
     private void count(Command command, ReplyProto reply) {
-        if (command instanceof Append append) {
+        if (command instanceof ChannelAppend append) {
             int sent = append.publishers().stream()
-                    .mapToInt(Append.Publisher::count)
+                    .mapToInt(ChannelAppend.Publisher::count)
                     .sum();
             published.merge(append.channel(), (long) sent - reply.getAppend().getRefusedCount(), Long::sum);
         } else if (command instanceof DeadLetter deadLetter) {
@@ -92,10 +92,10 @@ final class Oracle {
             if (isCurrent) {
                 epochs.put(assign.name(), ++lastEpoch);
             }
-        } else if (command instanceof Append append) {
+        } else if (command instanceof ChannelAppend append) {
             long outdated = append.publishers().stream()
                     .filter(publisher -> publisher.linkEpoch() != 0 && !epochs.containsValue(publisher.linkEpoch()))
-                    .mapToInt(Append.Publisher::count)
+                    .mapToInt(ChannelAppend.Publisher::count)
                     .sum();
             long fenced = reply.getAppend().getRefusedList().stream()
                     .filter(refused -> refused.getRefusal().getCode() == Refusal.Code.LINK_REASSIGNED)

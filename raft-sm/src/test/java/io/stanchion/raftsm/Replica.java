@@ -3,7 +3,7 @@ package io.stanchion.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.command.Batch;
-import io.stanchion.raftsm.command.batch.BatchApplier;
+import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.ReplicaEvent;

@@ -8,7 +8,7 @@ import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.stan.MsgProto;
-import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.command.AwaitImport;
 import io.stanchion.raftsm.command.BeginTerm;
@@ -34,7 +34,7 @@ import io.stanchion.raftsm.command.SetPatternLimits;
 import io.stanchion.raftsm.command.StartDelivery;
 import io.stanchion.raftsm.command.Subscribe;
 import io.stanchion.raftsm.command.Tick;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.ConsumerName;
 import io.stanchion.raftsm.model.EndReason;
 import io.stanchion.raftsm.model.StartPosition;
@@ -236,8 +236,8 @@ final class Script {
         return new OpenSession(session, number(options, "replaces", 0));
     }
 
-    private static Append publish(String publishers, String channel, Map<String, String> options) {
-        List<Append.Publisher> list = new ArrayList<>();
+    private static ChannelAppend publish(String publishers, String channel, Map<String, String> options) {
+        List<ChannelAppend.Publisher> list = new ArrayList<>();
         int total = 0;
         for (String word : publishers.split(",", -1)) {
             String[] parts = word.split("@", -1);
@@ -247,7 +247,7 @@ final class Script {
             int count = star < 0 ? 1 : Integer.parseInt(publisher.substring(star + 1));
             String name = star < 0 ? publisher : publisher.substring(0, star);
             ByteString connId = ByteString.copyFromUtf8(name.startsWith("conn:") ? name.substring(5) : "");
-            list.add(new Append.Publisher(
+            list.add(new ChannelAppend.Publisher(
                     connId, name, count, name.startsWith("operator:"), Login.ANONYMOUS, 0, 0, epoch));
             total += count;
         }
@@ -256,9 +256,9 @@ final class Script {
                     .setData(ByteString.copyFromUtf8(options.get("data")))
                     .build()
                     .toByteString();
-            return new Append(channel, list, ByteString.copyFrom(Collections.nCopies(total, Records.of(record))));
+            return new ChannelAppend(channel, list, ByteString.copyFrom(Collections.nCopies(total, Records.of(record))));
         }
-        return new Append(channel, list, records(total, (int) number(options, "size", 5)));
+        return new ChannelAppend(channel, list, records(total, (int) number(options, "size", 5)));
     }
 
     /** @param size of each record with its length */

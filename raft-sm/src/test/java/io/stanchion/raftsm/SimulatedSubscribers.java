@@ -9,10 +9,10 @@ import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.MemberBuffer;
 import io.stanchion.raftsm.delivery.MemberPrefetch;
 import io.stanchion.raftsm.delivery.SkippedMessages;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import io.stanchion.raftsm.delivery.pending.Span;
-import io.stanchion.raftsm.model.stream.StreamContent;
-import io.stanchion.raftsm.model.stream.Work;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.Span;
+import io.stanchion.raftsm.model.StreamContent;
+import io.stanchion.raftsm.model.WorkBudget;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,7 @@ final class SimulatedSubscribers implements DeliverySink {
                         delivery.first(),
                         content.last(),
                         Integer.MAX_VALUE,
-                        Work.unlimited())
+                        WorkBudget.unlimited())
                 .ranges();
     }
 

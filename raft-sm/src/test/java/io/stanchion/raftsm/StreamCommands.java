@@ -14,7 +14,7 @@ import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
-import io.stanchion.raftsm.command.batch.BatchApplier;
+import io.stanchion.raftsm.command.BatchApplier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

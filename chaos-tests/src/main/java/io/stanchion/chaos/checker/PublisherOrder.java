@@ -7,7 +7,7 @@ import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
 import io.stanchion.chaos.history.History;
 import io.stanchion.chaos.workload.MessageStamp;
-import io.stanchion.raftsm.model.producer.PublishFence;
+import io.stanchion.raftsm.model.PublishFence;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

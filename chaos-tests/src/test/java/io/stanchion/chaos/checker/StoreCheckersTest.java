@@ -11,7 +11,7 @@ import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.workload.Limits;
 import io.stanchion.chaos.workload.MessageStamp;
 import io.stanchion.chaos.workload.SubscriberPlan;
-import io.stanchion.raftsm.model.producer.PublishFence;
+import io.stanchion.raftsm.model.PublishFence;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -41,7 +41,7 @@ enum Mutant {
             300,
             "redelivered-flag"),
     ACK_APPLIED_TWICE(
-            "io.stanchion.raftsm.delivery.pending.PendingMessages",
+            "io.stanchion.raftsm.delivery.state.PendingMessages",
             "remove",
             DeliveryMutations.AckNextToo.class,
             "kill-leader",
@@ -65,7 +65,7 @@ enum Mutant {
             300,
             "dead-letters"),
     ACK_BEFORE_COMMIT(
-            "io.stanchion.gateway.stan.PendingPublication",
+            "io.stanchion.gateway.stan.PendingChannelPublication",
             "recordBytes",
             LogMutations.AckAtOnce.class,
             "kill-leader",
@@ -73,7 +73,7 @@ enum Mutant {
             300,
             "lost-messages|real-time-order"),
     BATCH_RECORD_FORGOTTEN(
-            "io.stanchion.raftsm.command.batch.BatchApplier",
+            "io.stanchion.raftsm.command.BatchApplier",
             "apply",
             LogMutations.ForgetBatch.class,
             "partition-leader-deaf",
@@ -81,7 +81,7 @@ enum Mutant {
             600,
             "duplicate-messages|node"),
     LINK_FENCE_IGNORED(
-            "io.stanchion.raftsm.model.producer.LinkAssignments",
+            "io.stanchion.raftsm.model.LinkAssignments",
             "admits",
             LogMutations.AdmitAnyEpoch.class,
             "link-spoke-node",
@@ -105,7 +105,7 @@ enum Mutant {
             300,
             "lost-messages|replicas-agree|node"),
     BLANK_VOTER(
-            "io.stanchion.node.cluster.membership.Membership",
+            "io.stanchion.node.cluster.Membership",
             "mayVote",
             LogMutations.VoteAnyway.class,
             "emptied-voter",
@@ -113,7 +113,7 @@ enum Mutant {
             300,
             "lost-messages|replicas-agree|node"),
     ROLLED_BACK_VOTER(
-            "io.stanchion.node.cluster.membership.RollbackDetector",
+            "io.stanchion.node.cluster.RollbackDetector",
             "compare",
             LogMutations.ForgetPromises.class,
             "rolled-back-voter",
@@ -137,7 +137,7 @@ enum Mutant {
             300,
             "kv-linearizability"),
     EXPECTATION_IGNORED(
-            "io.stanchion.raftsm.model.stream.Publication",
+            "io.stanchion.raftsm.model.StreamAppender",
             "checkExpectations",
             JetStreamMutations.MeetAnyExpectation.class,
             "kill-leader",
@@ -145,7 +145,7 @@ enum Mutant {
             300,
             "kv-linearizability"),
     MESSAGE_ID_FORGOTTEN(
-            "io.stanchion.raftsm.model.stream.MessageIds",
+            "io.stanchion.raftsm.model.MessageIds",
             "find",
             JetStreamMutations.ForgetIds.class,
             "kill-leader",

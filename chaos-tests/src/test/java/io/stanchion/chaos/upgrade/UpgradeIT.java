@@ -16,7 +16,7 @@ import io.stanchion.chaos.profile.RoundSettings;
 import io.stanchion.chaos.profile.Rounds;
 import io.stanchion.chaos.profile.Verdict;
 import io.stanchion.node.cli.command.CheckUpgradeCommand;
-import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
@@ -144,7 +144,7 @@ class UpgradeIT {
     @Test
     @ResourceLock(value = CPU, mode = ResourceAccessMode.READ)
     void shouldUpgradeAnSqlStoreWithItsCacheAndFromTheDatabaseAlone() throws Exception {
-        TestDatabase database = TestDatabase.create(Dialect.POSTGRES);
+        TestDatabase database = TestDatabase.create(SqlDialect.POSTGRES);
         ClusterRequirements needs = GROUP.ofSize(1)
                 .andSettings(
                         ClusterRequirements.SQL_STORE,

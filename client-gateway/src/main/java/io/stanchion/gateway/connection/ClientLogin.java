@@ -1,14 +1,12 @@
 package io.stanchion.gateway.connection;
 
 import io.netty.util.concurrent.Future;
-import io.stanchion.gateway.connection.access.ClientAuthorizer;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.ClientNetwork;
@@ -73,7 +71,7 @@ final class ClientLogin {
     private @Nullable Account entered;
 
     /** The memory charge for the connection itself; null before its first operation. */
-    private @Nullable Charge charge;
+    private @Nullable MemoryCharge charge;
 
     private int jwtLength;
     private @Nullable Future<?> timeLimit;
@@ -368,7 +366,7 @@ final class ClientLogin {
         releaseCharge();
         long jwtBytes = token.isUsed() ? ConnectionCost.ofJwt(jwtLength, present.permissions()) : 0;
         for (ClientMemory memory : List.of(gateway.connectionMemory(), gateway.clientMemory())) {
-            charge = new Charge(memory, ownerOf(present));
+            charge = new MemoryCharge(memory, ownerOf(present));
             if (charge.tryResize(ConnectionCost.of(port) + jwtBytes)) {
                 return true;
             }

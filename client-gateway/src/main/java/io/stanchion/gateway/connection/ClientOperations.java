@@ -1,8 +1,6 @@
 package io.stanchion.gateway.connection;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.connection.access.ClientAuthorizer;
-import io.stanchion.gateway.connection.access.ReservedSubjects;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.NoResponders;

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.User.ConnectionType;

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.access.ClientAuthorizer;
 import io.stanchion.gateway.connection.status.InterestStatus;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Message;
@@ -10,7 +9,7 @@ import io.stanchion.gateway.core.Receiver;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
+import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;

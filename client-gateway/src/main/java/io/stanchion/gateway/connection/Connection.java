@@ -2,16 +2,9 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.stanchion.gateway.connection.access.ClientAuthorizer;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
-import io.stanchion.gateway.connection.socket.BufferHolder;
-import io.stanchion.gateway.connection.socket.LingeringClose;
-import io.stanchion.gateway.connection.status.ClientDescription;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.InterestStatus;
-import io.stanchion.gateway.connection.status.ProtocolTrace;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.memory.ClientMemory;

@@ -1,7 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.order.DrainingPublishers;
-import io.stanchion.gateway.connection.order.ReconnectCoordinator;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.PublishOrder;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.security.User;

@@ -1,7 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.access.ClientAuthorizer;
-import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.LoopAccount;

@@ -2,7 +2,6 @@ package io.stanchion.gateway.connection;
 
 import io.netty.util.concurrent.Future;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;

@@ -2,7 +2,6 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
-import io.stanchion.gateway.connection.socket.BufferHolder;
 import io.stanchion.gateway.core.memory.LargestHolders;
 import io.stanchion.gateway.core.memory.LargestHolders.Held;
 import java.util.Collection;

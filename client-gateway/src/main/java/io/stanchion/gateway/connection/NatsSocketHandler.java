@@ -8,7 +8,6 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
-import io.stanchion.gateway.connection.socket.TlsHandler;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.websocket.FrameBurst;

@@ -3,7 +3,6 @@ package io.stanchion.gateway.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.flow.Backpressure;

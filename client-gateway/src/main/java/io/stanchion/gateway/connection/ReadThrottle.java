@@ -2,12 +2,11 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.stanchion.gateway.connection.socket.DecodingQueue;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.Job;
 import io.stanchion.gateway.core.flow.LoopAccount;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
@@ -53,7 +52,7 @@ final class ReadThrottle {
     /** The allowance that {@link #charge} belongs to. */
     private @Nullable ClientMemory allowance;
 
-    private @Nullable Charge charge;
+    private @Nullable MemoryCharge charge;
 
     ReadThrottle(Connection connection, Channel socket, EventLoopContext loopContext, GatewayState gateway) {
         this.connection = connection;
@@ -163,7 +162,7 @@ final class ReadThrottle {
         ClientMemory present = gateway.allowance();
         if (charge == null || allowance != present) {
             allowance = present;
-            charge = new Charge(present, connection.owner());
+            charge = new MemoryCharge(present, connection.owner());
         }
         long wanted = charge.bytes() + payloadBytes + REQUEST_BYTES;
         return (charge.bytes() == 0 || wanted <= ALLOWANCE_BYTES_MAX) && charge.tryResize(wanted);

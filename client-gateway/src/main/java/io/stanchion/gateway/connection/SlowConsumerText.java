@@ -1,6 +1,5 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import java.math.BigDecimal;
 import java.util.Optional;

@@ -1,9 +1,6 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.connection.access.ClientAuthorizer;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.connection.status.ConnectionName;
 import io.stanchion.gateway.connection.status.InterestStatus;
 import io.stanchion.gateway.core.ImportProbation;
 import io.stanchion.gateway.core.Interest;

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.core;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.forwarding.JetStreamPage;
 import io.stanchion.proto.Recipient;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

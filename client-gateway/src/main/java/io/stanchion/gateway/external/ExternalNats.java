@@ -140,7 +140,7 @@ public final class ExternalNats implements MessageBus, AutoCloseable {
                 .writeQueuePushTimeout(PUSH_TIMEOUT)
                 .connectionListener(events::onEvent)
                 .errorListener(events);
-        new Credentials(config.login()).applyTo(options);
+        new ExternalCredentials(config.login()).applyTo(options);
         if (secured) {
             options.sslContext(ClientTls.contextOf(config.tls()));
         }

@@ -5,10 +5,7 @@ import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.Charge;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
-import io.stanchion.gateway.jetstream.reply.ReplyAddress;
-import io.stanchion.gateway.jetstream.reply.Responses;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerRequest;
@@ -47,7 +44,7 @@ final class AckBatch {
     /** A link to a hub has the login of anonymous clients, but not their permissions. */
     private final Permissions permissions;
 
-    private final Charge charge;
+    private final MemoryCharge charge;
     private final boolean isPermitted;
     private final ConsumerRequest.Builder request = ConsumerRequest.newBuilder();
     private final List<Answer> answers = new ArrayList<>();

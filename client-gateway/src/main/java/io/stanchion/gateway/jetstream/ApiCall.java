@@ -1,19 +1,12 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Sender;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemory.Owner;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
-import io.stanchion.gateway.jetstream.config.SubjectAccess;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.json.FlatJson;
-import io.stanchion.gateway.jetstream.json.Json;
-import io.stanchion.gateway.jetstream.reply.Headers;
-import io.stanchion.gateway.jetstream.reply.ReplyAddress;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.JetStreamError;
@@ -53,7 +46,7 @@ final class ApiCall {
 
     private final ApiContext context;
     private final JetStreamContext service;
-    private final Endpoint.Match match;
+    private final ApiEndpoint.Match match;
     private final @Nullable ReplyAddress replyTo;
     private final Login login;
     private final Permissions permissions;
@@ -62,9 +55,9 @@ final class ApiCall {
     private final Permissions channelPermissions;
 
     private final long source;
-    private final @Nullable LinkSender link;
+    private final @Nullable LinkAsSender link;
     private final long linkEpoch;
-    private final Charge charge;
+    private final MemoryCharge charge;
     private byte[] body = {};
 
     /** A part of the work on a call. It ends with a response, an exception, or a request to the log or the leader. */
@@ -73,7 +66,7 @@ final class ApiCall {
         void run(T input) throws ApiException;
     }
 
-    ApiCall(ApiContext context, Endpoint.Match match, Message request) {
+    ApiCall(ApiContext context, ApiEndpoint.Match match, Message request) {
         Sender sender = Objects.requireNonNull(request.sender());
         this.context = context;
         this.service = context.service();
@@ -128,7 +121,7 @@ final class ApiCall {
         return context;
     }
 
-    Endpoint endpoint() {
+    ApiEndpoint endpoint() {
         return match.endpoint();
     }
 

@@ -1,6 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.gateway.service.FencedRefusals;
 
 /** What the handlers of API requests share in one account. */
@@ -9,7 +8,7 @@ record ApiContext(
         String domain,
         Responses responses,
         FencedRefusals refusals,
-        Advisories advisories,
+        AdvisoryPublisher advisories,
         ApiCounters counters,
         QueryPacer pacer) {
     ApiContext(
@@ -17,7 +16,7 @@ record ApiContext(
             String domain,
             Responses responses,
             FencedRefusals refusals,
-            Advisories advisories) {
+            AdvisoryPublisher advisories) {
         this(service, domain, responses, refusals, advisories, new ApiCounters(), new QueryPacer(service));
     }
 }

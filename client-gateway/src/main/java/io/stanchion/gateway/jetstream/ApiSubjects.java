@@ -2,7 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Interest;
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Scope;
@@ -10,11 +10,6 @@ import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
-import io.stanchion.gateway.jetstream.config.SubjectAccess;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.publish.StreamCapture;
-import io.stanchion.gateway.jetstream.reply.ReplyAddress;
 import io.stanchion.proto.JetStreamError;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +85,7 @@ final class ApiSubjects {
 
     /** As in nats-server, an unknown subject gets no answer: clients would take a 503 status for "JetStream is not enabled". */
     private boolean onRequest(Message request, String path) {
-        if (request.sender() instanceof LinkSender link && link.mayBeReplaced()) {
+        if (request.sender() instanceof LinkAsSender link && link.mayBeReplaced()) {
             return false;
         }
         if (path.startsWith(PULL)) {
@@ -98,7 +93,7 @@ final class ApiSubjects {
         } else if (path.startsWith(DIRECT_GET)) {
             directGets.onRequest(request, path.substring(DIRECT_GET.length()));
         } else {
-            Endpoint.Match match = Endpoint.find(path);
+            ApiEndpoint.Match match = ApiEndpoint.find(path);
             if (match != null) {
                 new ApiCall(context, match, request).start(request, ApiSubjects::handle);
             }
@@ -148,7 +143,7 @@ final class ApiSubjects {
 
     /** Answers a request in an account without JetStream. Returns false if it is not answered with JSON. */
     static boolean refuse(Router router, Message request) {
-        Endpoint.Match match = Endpoint.find(pathOf(request, PREFIX));
+        ApiEndpoint.Match match = ApiEndpoint.find(pathOf(request, PREFIX));
         ReplyAddress to = ReplyAddress.of(request);
         if (match != null && to != null) {
             byte[] response = match.endpoint().failure(JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toProto());

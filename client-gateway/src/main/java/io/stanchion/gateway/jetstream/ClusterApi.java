@@ -1,11 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.jetstream.json.AccountInfoJson;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.json.FlatJson;
-import io.stanchion.gateway.jetstream.json.Json;
-import io.stanchion.gateway.jetstream.json.Success;
-import io.stanchion.gateway.jetstream.reply.Headers;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.JetStreamAccountLimits;
@@ -52,6 +46,6 @@ final class ClusterApi {
         StepDownQuery.Builder query = StepDownQuery.newBuilder()
                 .setConsumer(call.consumer())
                 .setPreferred(placement == null ? "" : placement.preferred());
-        call.query(Query.newBuilder().setStepDown(query), reply -> call.respond(Success.TRUE));
+        call.query(Query.newBuilder().setStepDown(query), reply -> call.respond(SuccessJson.TRUE));
     }
 }

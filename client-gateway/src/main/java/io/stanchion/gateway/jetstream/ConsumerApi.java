@@ -1,17 +1,10 @@
 package io.stanchion.gateway.jetstream;
 
-import static io.stanchion.gateway.jetstream.json.ApiException.refuseIf;
+import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.jetstream.config.ConsumerRules;
-import io.stanchion.gateway.jetstream.config.SubjectAccess;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.json.ConsumerConfigJson;
-import io.stanchion.gateway.jetstream.json.ConsumerInfoJson;
-import io.stanchion.gateway.jetstream.json.Json;
-import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Recipient;
@@ -42,7 +35,7 @@ final class ConsumerApi {
             throw new ApiException(JetStreamError.CONSUMER_CONFIG_REQUIRED);
         }
         JetStreamContext service = call.context().service();
-        ConsumerConfig config = ConsumerRules.complete(
+        ConsumerConfig config = ConsumerConfigRules.complete(
                 withSubjectNames(call, request.config.toProto()),
                 service.settings().get());
         // Without a name in the subject, the body can have one.
@@ -76,10 +69,10 @@ final class ConsumerApi {
             refuseIf(!durable.isEmpty(), JetStreamError.EPHEMERAL_WITH_DURABLE_NAME);
             return config;
         }
-        refuseIf(call.endpoint() == Endpoint.DURABLE_CREATE && durable.isEmpty(), JetStreamError.DURABLE_NAME_NOT_SET);
+        refuseIf(call.endpoint() == ApiEndpoint.DURABLE_CREATE && durable.isEmpty(), JetStreamError.DURABLE_NAME_NOT_SET);
         refuseIf(!durable.isEmpty() && !durable.equals(call.consumer()), JetStreamError.DURABLE_NAME_MISMATCH);
         refuseIf(
-                call.endpoint() == Endpoint.DURABLE_CREATE
+                call.endpoint() == ApiEndpoint.DURABLE_CREATE
                         && !config.getName().isEmpty()
                         && !config.getName().equals(durable),
                 JetStreamError.DURABLE_AND_NAME_DIFFER);
@@ -146,7 +139,7 @@ final class ConsumerApi {
             if (applied.getConsumer().hasError()) {
                 throw new ApiException(applied.getConsumer().getError());
             }
-            call.respond(Success.TRUE);
+            call.respond(SuccessJson.TRUE);
         });
     }
 }

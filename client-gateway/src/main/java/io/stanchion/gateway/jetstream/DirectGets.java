@@ -4,14 +4,8 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.json.FlatJson;
-import io.stanchion.gateway.jetstream.reply.Headers;
-import io.stanchion.gateway.jetstream.reply.ReplyAddress;
-import io.stanchion.gateway.jetstream.reply.Responses;
-import io.stanchion.gateway.jetstream.reply.StoredHeaders;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -31,7 +25,7 @@ final class DirectGets {
     private final QueryPacer pacer;
 
     private record Get(
-            String stream, MessageSelection selection, Subject subject, ReplyAddress replyTo, Charge charge) {}
+            String stream, MessageSelection selection, Subject subject, ReplyAddress replyTo, MemoryCharge charge) {}
 
     DirectGets(JetStreamContext context, Responses responses, QueryPacer pacer) {
         this.context = context;
@@ -62,7 +56,7 @@ final class DirectGets {
                 responses.sendStatus(replyTo, "408 Empty Request");
                 return;
             }
-            Charge charge = context.newCharge(sender);
+            MemoryCharge charge = context.newCharge(sender);
             long requestBytes = (long) request.subject().length()
                     + replyTo.subject().length()
                     + request.content().readableBytes();

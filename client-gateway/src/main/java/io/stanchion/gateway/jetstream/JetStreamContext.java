@@ -2,11 +2,9 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
-import io.stanchion.gateway.jetstream.publish.Publishers;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.StreamLog;
@@ -44,7 +42,7 @@ public record JetStreamContext(
         return LeaderRequest.newBuilder().setAccount(account).setUser(login.user());
     }
 
-    Charge newCharge(Sender sender) {
+    MemoryCharge newCharge(Sender sender) {
         return resources.newCharge(ClientMemory.Owner.of(account, sender.user(), sender.source()));
     }
 }

@@ -3,9 +3,8 @@ package io.stanchion.gateway.jetstream;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
-import io.stanchion.gateway.jetstream.publish.Publishers;
 import io.stanchion.gateway.service.MessageCounters;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,8 +39,8 @@ public final class JetStreamResources implements AutoCloseable {
         worker.execute(account, user, task);
     }
 
-    Charge newCharge(ClientMemory.Owner owner) {
-        return new Charge(memory, owner);
+    MemoryCharge newCharge(ClientMemory.Owner owner) {
+        return new MemoryCharge(memory, owner);
     }
 
     /** The memory of the open requests and their replies. */

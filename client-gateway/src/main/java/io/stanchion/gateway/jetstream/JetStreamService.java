@@ -3,9 +3,6 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.jetstream.publish.PublishContext;
-import io.stanchion.gateway.jetstream.publish.StreamCapture;
-import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -26,7 +23,7 @@ public final class JetStreamService implements AutoCloseable {
     private final JetStreamContext context;
     private final String domain;
     private final Responses responses;
-    private final Advisories advisories;
+    private final AdvisoryPublisher advisories;
     private final ApiSubjects api;
     private final PullRequests pulls;
     private final PublishContext publishing;
@@ -44,7 +41,7 @@ public final class JetStreamService implements AutoCloseable {
         this.context = context;
         this.domain = context.settings().get().getDomain();
         this.responses = new Responses(context.router(), context.timers());
-        this.advisories = new Advisories(context, domain);
+        this.advisories = new AdvisoryPublisher(context, domain);
         this.pulls = new PullRequests(context, responses);
         this.api = new ApiSubjects(new ApiContext(context, domain, responses, refusals, advisories), pulls);
         this.publishing = new PublishContext(
@@ -73,7 +70,7 @@ public final class JetStreamService implements AutoCloseable {
         apiInterests.add(LongAckSubjects.subscribe(context.router(), domain, this::acksOf));
     }
 
-    private @Nullable AckRequests acksOf(String stream) {
+    private @Nullable JetStreamAckRequests acksOf(String stream) {
         StreamInterests known = streams.get(stream);
         return known == null ? null : known.acks();
     }
@@ -90,7 +87,7 @@ public final class JetStreamService implements AutoCloseable {
                 context.router(),
                 name,
                 new StreamCapture(publishing, name),
-                new AckRequests(context, responses, pulls, name));
+                new JetStreamAckRequests(context, responses, pulls, name));
     }
 
     public synchronized void onStreamDeleted(String name) {

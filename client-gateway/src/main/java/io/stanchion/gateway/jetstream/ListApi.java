@@ -1,11 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.stanchion.gateway.jetstream.config.Names;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.json.ConsumerInfoJson;
-import io.stanchion.gateway.jetstream.json.Paging;
-import io.stanchion.gateway.jetstream.json.StreamInfoJson;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -21,8 +16,8 @@ final class ListApi {
     private ListApi() {}
 
     static void streams(ApiCall call) throws ApiException {
-        ListQuery.Builder page = pageOf(call, call.endpoint() == Endpoint.STREAM_NAMES)
-                .setSubject(Names.filterOf(call.options(), "subject"));
+        ListQuery.Builder page = pageOf(call, call.endpoint() == ApiEndpoint.STREAM_NAMES)
+                .setSubject(JetStreamNames.filterOf(call.options(), "subject"));
         call.query(Query.newBuilder().setStreams(page), reply -> {
             List<?> infos = reply.getStreamsList().stream()
                     .map(info -> StreamInfoJson.of(
@@ -33,7 +28,7 @@ final class ListApi {
     }
 
     static void consumers(ApiCall call) throws ApiException {
-        ListQuery.Builder page = pageOf(call, call.endpoint() == Endpoint.CONSUMER_NAMES);
+        ListQuery.Builder page = pageOf(call, call.endpoint() == ApiEndpoint.CONSUMER_NAMES);
         call.query(Query.newBuilder().setConsumers(page), reply -> {
             List<?> infos = reply.getConsumersList().stream()
                     .map(info -> ConsumerInfoJson.of(info, reply.getCluster()))

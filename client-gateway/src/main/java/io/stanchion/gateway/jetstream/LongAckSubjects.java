@@ -6,7 +6,6 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.jetstream.config.SubjectAccess;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -24,23 +23,23 @@ final class LongAckSubjects {
 
     private static final int TOKENS_MIN = 11;
 
-    private final Function<String, @Nullable AckRequests> acksOfStream;
+    private final Function<String, @Nullable JetStreamAckRequests> acksOfStream;
 
-    private LongAckSubjects(Function<String, @Nullable AckRequests> acksOfStream) {
+    private LongAckSubjects(Function<String, @Nullable JetStreamAckRequests> acksOfStream) {
         this.acksOfStream = acksOfStream;
     }
 
     /** @param acksOfStream returns null if there is no such stream */
-    static Interest subscribe(Router router, String domain, Function<String, @Nullable AckRequests> acksOfStream) {
-        String pattern = AckRequests.ACKS + (domain.isEmpty() ? NO_DOMAIN : domain) + ".*.*.*.*.*.*.*.>";
+    static Interest subscribe(Router router, String domain, Function<String, @Nullable JetStreamAckRequests> acksOfStream) {
+        String pattern = JetStreamAckRequests.ACKS + (domain.isEmpty() ? NO_DOMAIN : domain) + ".*.*.*.*.*.*.*.>";
         return router.subscribe(Subject.of(pattern), null, Scope.NODE, new LongAckSubjects(acksOfStream)::onAck);
     }
 
     /** Permissions are written against the positions in the short form, so the user needs the permission for that form too. */
     private boolean onAck(Message ack) {
         List<String> tokens = List.of(ack.subject().toString().split("\\.", -1));
-        Subject plain = Subject.of(AckRequests.ACKS + String.join(".", tokens.subList(STREAM_TOKEN, TOKENS_MIN)));
-        AckRequests acks = acksOfStream.apply(tokens.get(STREAM_TOKEN));
+        Subject plain = Subject.of(JetStreamAckRequests.ACKS + String.join(".", tokens.subList(STREAM_TOKEN, TOKENS_MIN)));
+        JetStreamAckRequests acks = acksOfStream.apply(tokens.get(STREAM_TOKEN));
         Sender sender = Objects.requireNonNull(ack.sender());
         return acks != null
                 && SubjectAccess.permissionsOf(sender).publish().permits(plain)

@@ -2,11 +2,6 @@ package io.stanchion.gateway.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.jetstream.config.Names;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.json.FlatJson;
-import io.stanchion.gateway.jetstream.json.Success;
-import io.stanchion.gateway.jetstream.json.Times;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.StoredMessage;
@@ -35,7 +30,7 @@ final class MessageApi {
                     message.getSequence(),
                     selection.withHeaders() ? base64(message.getHeaders()) : "",
                     base64(message.getData()),
-                    Times.format(message.getTimeNanos()))));
+                    JsonTimes.format(message.getTimeNanos()))));
         });
     }
 
@@ -47,13 +42,13 @@ final class MessageApi {
     static void delete(ApiCall call) throws ApiException {
         ApiException.refuseIf(FlatJson.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
         long sequence = FlatJson.read(call.body()).unsigned("seq");
-        call.append(StreamCommand.newBuilder().setDeleteMessage(sequence), reply -> call.respond(Success.TRUE));
+        call.append(StreamCommand.newBuilder().setDeleteMessage(sequence), reply -> call.respond(SuccessJson.TRUE));
     }
 
     static void purge(ApiCall call) throws ApiException {
         FlatJson options = call.options();
         PurgeProto.Builder purge = PurgeProto.newBuilder()
-                .setFilter(Names.filterOf(options, "filter"))
+                .setFilter(JetStreamNames.filterOf(options, "filter"))
                 .setSequence(options.unsigned("seq"))
                 .setKeep(options.unsigned("keep"));
         ApiException.refuseIf(purge.getSequence() > 0 && purge.getKeep() > 0, JetStreamError.BAD_REQUEST);

@@ -1,9 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.jetstream.config.Names;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.json.FlatJson;
-import io.stanchion.gateway.jetstream.json.Times;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.MessageQuery;
 import java.util.List;
@@ -22,7 +18,7 @@ record MessageSelection(MessageQuery query, boolean withHeaders) {
                 .setNextBySubject(patternOf(request.text("next_by_subj")));
         String start = request.text("start_time");
         if (!start.isEmpty()) {
-            query.setStartTimeNanos(Times.parse("start_time", start));
+            query.setStartTimeNanos(JsonTimes.parse("start_time", start));
         }
         boolean hasStart = query.getSeq() > 0 || query.hasStartTimeNanos();
         ApiException.refuseIf(
@@ -35,7 +31,7 @@ record MessageSelection(MessageQuery query, boolean withHeaders) {
 
     /** No message has a malformed subject. Clients build such a subject from an empty key, and expect "not found". */
     static String patternOf(String subject) throws ApiException {
-        ApiException.refuseIf(!subject.isEmpty() && !Names.isPattern(subject), JetStreamError.NO_MESSAGE_FOUND);
+        ApiException.refuseIf(!subject.isEmpty() && !JetStreamNames.isPattern(subject), JetStreamError.NO_MESSAGE_FOUND);
         return subject;
     }
 

@@ -4,13 +4,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.jetstream.config.ChannelAccess;
-import io.stanchion.gateway.jetstream.config.Names;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.json.FlatJson;
-import io.stanchion.gateway.jetstream.reply.Headers;
-import io.stanchion.gateway.jetstream.reply.ReplyAddress;
-import io.stanchion.gateway.jetstream.reply.Responses;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -105,9 +98,9 @@ final class PullRequests {
         options.refuseUnsupported(OF_PRIORITY_GROUPS);
         return pull.setBatch(Math.max(1, options.number("batch")))
                 .setMaxBytes(Math.max(0, options.number("max_bytes")))
-                .setExpiresNanos(Names.duration(options.number("expires")))
+                .setExpiresNanos(JetStreamNames.duration(options.number("expires")))
                 .setNoWait(options.flag("no_wait"))
-                .setIdleHeartbeatNanos(Names.duration(options.number("idle_heartbeat")));
+                .setIdleHeartbeatNanos(JetStreamNames.duration(options.number("idle_heartbeat")));
     }
 
     /**

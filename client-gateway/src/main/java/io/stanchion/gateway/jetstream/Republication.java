@@ -4,15 +4,9 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.jetstream.config.SubjectAccess;
-import io.stanchion.gateway.jetstream.config.Transform;
-import io.stanchion.gateway.jetstream.publish.StreamCapture;
-import io.stanchion.gateway.jetstream.reply.ReplyAddress;
-import io.stanchion.gateway.jetstream.reply.Responses;
-import io.stanchion.gateway.jetstream.reply.StoredHeaders;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.jetstream.StoredMessage;
@@ -66,7 +60,7 @@ public final class Republication {
                 message,
                 LAST_SEQUENCE + previous + "\r\n" + (isHeadersOnly ? "Nats-Msg-Size: " + dataBytes + "\r\n" : ""));
         int bytes = headers.size() + (isHeadersOnly ? 0 : dataBytes);
-        Charge charge = context.newCharge(SERVER);
+        MemoryCharge charge = context.newCharge(SERVER);
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX && !charge.tryResize(bytes)) {
             return false;
         }

@@ -1,13 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.jetstream.config.Names;
-import io.stanchion.gateway.jetstream.config.StreamRules;
-import io.stanchion.gateway.jetstream.json.ApiException;
-import io.stanchion.gateway.jetstream.json.FlatJson;
-import io.stanchion.gateway.jetstream.json.Paging;
-import io.stanchion.gateway.jetstream.json.StreamConfigJson;
-import io.stanchion.gateway.jetstream.json.StreamInfoJson;
-import io.stanchion.gateway.jetstream.json.Success;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -56,7 +48,7 @@ final class StreamApi {
                 StreamCommand.newBuilder().setDelete(DeleteStreamProto.getDefaultInstance()),
                 reply -> call.afterCatalogUpdate(updated -> {
                     advise(call, Advisory.Kind.STREAM_DELETED);
-                    call.respond(Success.TRUE);
+                    call.respond(SuccessJson.TRUE);
                 }));
     }
 
@@ -66,9 +58,9 @@ final class StreamApi {
                 JetStreamError.SUBJECTS_OF_CHANNELS);
     }
 
-    private static StreamRules rules(ApiCall call) {
+    private static StreamConfigRules rules(ApiCall call) {
         JetStreamContext service = call.context().service();
-        return new StreamRules(service.settings().get(), service.cluster().get(), call.permissions());
+        return new StreamConfigRules(service.settings().get(), service.cluster().get(), call.permissions());
     }
 
     private static void advise(ApiCall call, Advisory.Kind kind) {
@@ -103,7 +95,7 @@ final class StreamApi {
 
     static void info(ApiCall call) throws ApiException {
         FlatJson options = call.options();
-        String filter = Names.filterOf(options, "subjects_filter");
+        String filter = JetStreamNames.filterOf(options, "subjects_filter");
         StreamQuery.Builder query = StreamQuery.newBuilder().setDeletedDetails(options.flag("deleted_details"));
         if (!filter.isEmpty()) {
             query.setSubjectsFilter(filter).setOffset(Paging.offsetOf(options)).setLimit(Paging.SUBJECTS_MAX);

@@ -4,7 +4,6 @@ import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.jetstream.publish.StreamCapture;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,21 +19,21 @@ import java.util.Set;
 final class StreamInterests {
     private final Router router;
     private final StreamCapture capture;
-    private final AckRequests acks;
+    private final JetStreamAckRequests acks;
     private final List<Interest> consumers;
     private final Map<String, Interest> bySubject = new HashMap<>();
 
-    StreamInterests(Router router, String name, StreamCapture capture, AckRequests acks) {
+    StreamInterests(Router router, String name, StreamCapture capture, JetStreamAckRequests acks) {
         this.router = router;
         this.capture = capture;
         this.acks = acks;
         this.consumers = List.of(
-                router.subscribe(Subject.of(AckRequests.ACKS + name + ".>"), null, Scope.NODE, acks::onAck),
+                router.subscribe(Subject.of(JetStreamAckRequests.ACKS + name + ".>"), null, Scope.NODE, acks::onAck),
                 router.subscribe(
-                        Subject.of(AckRequests.FLOW_CONTROL + name + ".*.*"), null, Scope.NODE, acks::onFlowControl));
+                        Subject.of(JetStreamAckRequests.FLOW_CONTROL + name + ".*.*"), null, Scope.NODE, acks::onFlowControl));
     }
 
-    AckRequests acks() {
+    JetStreamAckRequests acks() {
         return acks;
     }
 

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.connection.socket.TlsHandler;
+import io.stanchion.gateway.connection.TlsHandler;
 import io.stanchion.gateway.security.tls.ClientTlsFiles;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;

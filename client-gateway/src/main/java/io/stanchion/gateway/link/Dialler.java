@@ -39,7 +39,7 @@ public final class Dialler implements AutoCloseable {
     private static final int LOGGED_FAILURES_PERIOD = 60;
 
     private final LinkContext context;
-    private final Function<Link, Dialect> dialects;
+    private final Function<Link, LinkDialect> dialects;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final AtomicLong requestedDelayMillis = new AtomicLong(-1);
     private volatile DialSettings settings;
@@ -68,7 +68,7 @@ public final class Dialler implements AutoCloseable {
 
     private record Discovered(List<LinkUrl> withLogin, List<LinkUrl> withoutLogin) {}
 
-    Dialler(LinkContext context, DialSettings settings, Function<Link, Dialect> dialects) {
+    Dialler(LinkContext context, DialSettings settings, Function<Link, LinkDialect> dialects) {
         this.context = context;
         this.settings = settings;
         this.dialects = dialects;

@@ -2,7 +2,7 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.service.RateLimitedLog;
 import org.slf4j.Logger;
@@ -30,11 +30,11 @@ public final class LearnedAccounts {
     private final Accounts accounts;
 
     /** Guarded by itself. */
-    private final Charge charge;
+    private final MemoryCharge charge;
 
     LearnedAccounts(Accounts accounts, ClientMemory memory) {
         this.accounts = accounts;
-        this.charge = new Charge(memory, OWNER);
+        this.charge = new MemoryCharge(memory, OWNER);
     }
 
     /** Returns whether the account exists now. */

@@ -4,14 +4,14 @@ import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import io.stanchion.gateway.connection.EventLoopContext;
 import io.stanchion.gateway.connection.GatewayState;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
-import io.stanchion.gateway.connection.socket.LingeringClose;
+import io.stanchion.gateway.connection.ConnectionLimits;
+import io.stanchion.gateway.connection.LingeringClose;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.LoopAccount;
-import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
@@ -47,7 +47,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to another NATS server, dialled or accepted. Its {@link Dialect} does the handshake, calls {@link #establish}, and joins the
+ * One connection to another NATS server, dialled or accepted. Its {@link LinkDialect} does the handshake, calls {@link #establish}, and joins the
  * link to accounts with {@link #bind}.
  *
  * <p>Owned by its event loop. Any thread may read its properties, send, bind and close.
@@ -84,7 +84,7 @@ public final class Link {
     private volatile LinkIdentity identity = LinkIdentity.UNKNOWN;
     private volatile Supplier<String> streaming = () -> "";
     private volatile boolean wasEstablished;
-    private @Nullable Dialect dialect;
+    private @Nullable LinkDialect dialect;
 
     Link(LinkContext context, LinkProtocol protocol, Channel socket, LinkEndpoint endpoint) {
         this.context = context;
@@ -110,7 +110,7 @@ public final class Link {
         return address instanceof InetSocketAddress known ? NetUtil.toAddressString(known.getAddress()) : "";
     }
 
-    Link open(Function<Link, Dialect> dialects) {
+    Link open(Function<Link, LinkDialect> dialects) {
         dialect = dialects.apply(this);
         gateway.onSocketOpened(memory);
         context.links().onOpened(this);
@@ -447,7 +447,7 @@ public final class Link {
         return memory;
     }
 
-    Dialect dialect() {
+    LinkDialect dialect() {
         return Objects.requireNonNull(dialect);
     }
 

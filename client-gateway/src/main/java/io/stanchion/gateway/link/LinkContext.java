@@ -6,13 +6,12 @@ import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.GatewayState;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemory;
-import io.stanchion.gateway.link.serving.LinkServing;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.NatsServer;
@@ -161,7 +160,7 @@ public final class LinkContext {
     }
 
     /** Begins to dial. {@code dialects} is called on the event loop of each new link. */
-    public Dialler dial(DialSettings settings, Function<Link, Dialect> dialects) {
+    public Dialler dial(DialSettings settings, Function<Link, LinkDialect> dialects) {
         Dialler dialler = new Dialler(this, settings, dialects);
         dialler.start();
         return dialler;

@@ -24,7 +24,7 @@ sealed interface LinkEndpoint {
     /**
      * @param certifiedHost the name that the certificate of the other server must have
      * @param hadTls whether the other side has asked for TLS on an earlier link, so that it must do so again
-     * @param onEnded called on the link's event loop, after {@link Dialect#onClosed}
+     * @param onEnded called on the link's event loop, after {@link LinkDialect#onClosed}
      */
     record Dialled(DialSettings settings, LinkUrl url, String certifiedHost, boolean hadTls, Consumer<Link> onEnded)
             implements LinkEndpoint {

@@ -3,8 +3,8 @@ package io.stanchion.gateway.link;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.GatewayState;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
-import io.stanchion.gateway.connection.socket.DecodingQueue;
+import io.stanchion.gateway.connection.ConnectionLimits;
+import io.stanchion.gateway.connection.DecodingQueue;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.SingleWriterCounter;
 import io.stanchion.gateway.core.flow.Backpressure;
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads one link. Enforces the rules that all protocols share, answers PINGs, and passes everything else to the {@link Dialect}. Owned by the
+ * Reads one link. Enforces the rules that all protocols share, answers PINGs, and passes everything else to the {@link LinkDialect}. Owned by the
  * link's event loop; any thread may read the counters.
  */
 final class LinkInput implements LinkSink {

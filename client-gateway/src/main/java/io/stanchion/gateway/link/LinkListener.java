@@ -73,7 +73,7 @@ public final class LinkListener implements AutoCloseable {
     }
 
     /** Begins to accept links. {@code dialects} is called on the event loop of each new link. */
-    public void open(Function<Link, Dialect> dialects) throws IOException {
+    public void open(Function<Link, LinkDialect> dialects) throws IOException {
         if (context.server().eventLoops().listen(acceptor, pipeline -> accept(pipeline, dialects))) {
             log.info(
                     "Listening for {} connections on {}",
@@ -82,7 +82,7 @@ public final class LinkListener implements AutoCloseable {
         }
     }
 
-    private void accept(ChannelPipeline pipeline, Function<Link, Dialect> dialects) {
+    private void accept(ChannelPipeline pipeline, Function<Link, LinkDialect> dialects) {
         Settings present = settings;
         ServerTls tls = present.tls;
         Channel socket = pipeline.channel();

@@ -1,9 +1,9 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.ConnectionCost;
-import io.stanchion.gateway.connection.socket.BufferHolder;
+import io.stanchion.gateway.connection.BufferHolder;
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 
@@ -23,7 +23,7 @@ final class LinkMemory implements BufferHolder {
     private final Link link;
     private final LinkContext context;
     private volatile ClientMemory.Owner owner;
-    private Charge charge;
+    private MemoryCharge charge;
     private long lineBytes;
 
     LinkMemory(Link link, LinkContext context) {
@@ -33,10 +33,10 @@ final class LinkMemory implements BufferHolder {
         this.charge = newCharge();
     }
 
-    private Charge newCharge() {
+    private MemoryCharge newCharge() {
         return link.protocol() == LinkProtocol.LEAF && !link.isDialled()
-                ? new Charge(context.gateway().clientMemory(), owner)
-                : new Charge(context.memory(), ClientMemory.Owner.of("link " + link.id(), "", link.id()));
+                ? new MemoryCharge(context.gateway().clientMemory(), owner)
+                : new MemoryCharge(context.memory(), ClientMemory.Owner.of("link " + link.id(), "", link.id()));
     }
 
     static int ofLink(boolean hasTls) {

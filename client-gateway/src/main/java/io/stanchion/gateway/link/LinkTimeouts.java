@@ -1,6 +1,6 @@
 package io.stanchion.gateway.link;
 
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.security.Authenticator;
 
 /**

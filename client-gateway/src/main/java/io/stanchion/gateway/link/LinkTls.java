@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link;
 
 import io.netty.channel.Channel;
-import io.stanchion.gateway.connection.socket.TlsHandler;
+import io.stanchion.gateway.connection.TlsHandler;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsErrors;

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.net;
 
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;

@@ -2,7 +2,6 @@ package io.stanchion.gateway.security;
 
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.AlternativeNames;
-import io.stanchion.gateway.security.tls.SubjectName;
 import io.stanchion.gateway.wire.Credentials;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.service;
 
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param link null unless the client is connected to another NATS server
  */
 public record Caller(
-        Login login, @Nullable Subject replyTo, @Nullable LinkSender link) {
+        Login login, @Nullable Subject replyTo, @Nullable LinkAsSender link) {
     public static Caller of(Message request) {
         return new Caller(loginOf(request), request.reply(), linkOf(request));
     }
 
     /** Returns null unless the request came through a link. */
-    public static @Nullable LinkSender linkOf(Message request) {
-        return request.sender() instanceof LinkSender link ? link : null;
+    public static @Nullable LinkAsSender linkOf(Message request) {
+        return request.sender() instanceof LinkAsSender link ? link : null;
     }
 
     /** Requests through an external NATS server have no sender. */

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.service;
 
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.TickProto;
@@ -28,7 +28,7 @@ public final class FencedRefusals {
     /** Has an entry for each epoch whose confirmation is in flight: the refusals that need the next confirmation. */
     private final Map<Long, List<Held>> waiting = new HashMap<>();
 
-    private record Held(LinkSender link, int bytes, Runnable send) {}
+    private record Held(LinkAsSender link, int bytes, Runnable send) {}
 
     public FencedRefusals(ReplicatedLog log) {
         this.log = log;
@@ -38,7 +38,7 @@ public final class FencedRefusals {
      * @param epoch of the request; 0 sends the refusal at once
      * @param heldBytes the memory that {@code send} retains
      */
-    public void send(LinkSender link, long epoch, Refusal reason, int heldBytes, Runnable send) {
+    public void send(LinkAsSender link, long epoch, Refusal reason, int heldBytes, Runnable send) {
         if (epoch == 0) {
             send.run();
         } else if (reason.getCode() != Refusal.Code.LINK_REASSIGNED) {

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.service;
 
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
 
@@ -19,8 +19,8 @@ public final class LinkAllowance {
 
     private LinkAllowance() {}
 
-    /** Counts the request in any case; its answer must subtract it again, with {@link LinkSender#addPendingBytes}. */
-    public static boolean admit(LinkSender link, int bytes, ReplicatedLog log) {
+    /** Counts the request in any case; its answer must subtract it again, with {@link LinkAsSender#addPendingBytes}. */
+    public static boolean admit(LinkAsSender link, int bytes, ReplicatedLog log) {
         return link.addPendingBytes(bytes) - bytes < BYTES_MAX || !log.isSaturated();
     }
 }

@@ -12,7 +12,7 @@ public interface LoggedMessage {
     /** Messages with the same publisher stay in their order. Publishers with different names need not wait for each other. */
     String publisher();
 
-    /** See {@link io.stanchion.gateway.core.LinkSender#epoch}; 0 for a client of this node. */
+    /** See {@link io.stanchion.gateway.core.LinkAsSender#epoch}; 0 for a client of this node. */
     long linkEpoch();
 
     /**

@@ -31,7 +31,7 @@ public interface ReplicatedLog {
     void appendWithNextBatch(String channel, CommandProto command, Consumer<ReplyProto> onReply);
 
     /** Appends one message to a channel, as part of a run. */
-    void publish(Publication publication);
+    void publish(ChannelPublication publication);
 
     /** Why publishes are refused at present; NONE if they are accepted. */
     Refusal.Code publishRefusal();

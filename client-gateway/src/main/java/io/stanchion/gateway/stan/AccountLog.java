@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.CloseSessionProto;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /**
  * The log as the clients of one account use it. Qualifies the channels, client IDs and connection IDs in commands with the account, see
  * {@link QualifiedName}. So the rest of the service sees only unqualified names, and no client can refer to another account. A
- * {@link Publication} already has qualified names.
+ * {@link ChannelPublication} already has qualified names.
  *
  * @param account empty for the home account
  */
@@ -95,7 +95,7 @@ record AccountLog(String account, ReplicatedLog log) implements ReplicatedLog {
 
     /** Every message has names, so {@link PublishRequests} caches them already qualified. */
     @Override
-    public void publish(Publication publication) {
+    public void publish(ChannelPublication publication) {
         log.publish(publication);
     }
 

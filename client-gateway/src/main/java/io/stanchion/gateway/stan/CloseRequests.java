@@ -5,9 +5,6 @@ import io.stanchion.gateway.service.AckSink;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.service.Replies;
-import io.stanchion.gateway.stan.codec.RequestDecoder;
-import io.stanchion.gateway.stan.logging.RefusalLog;
-import io.stanchion.gateway.stan.logging.SessionLog;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.AckProto;
@@ -67,7 +64,7 @@ final class CloseRequests {
 
     boolean onClose(Message message) {
         Caller caller = Caller.of(message);
-        CloseRequest request = RequestDecoder.close(message);
+        CloseRequest request = StanRequestDecoder.close(message);
         if (request == null) {
             refusals.close(null, StanErrors.INVALID_CLOSE);
             answerClose(caller, StanErrors.INVALID_CLOSE);
@@ -102,7 +99,7 @@ final class CloseRequests {
 
     private void endSubscription(Message message, boolean unsubscribe) {
         Caller caller = Caller.of(message);
-        UnsubscribeRequest request = RequestDecoder.unsubscribe(message);
+        UnsubscribeRequest request = StanRequestDecoder.unsubscribe(message);
         if (request == null) {
             refusals.end(null, unsubscribe, StanErrors.INVALID_UNSUBSCRIBE);
             answerUnsubscribe(caller, StanErrors.INVALID_UNSUBSCRIBE);

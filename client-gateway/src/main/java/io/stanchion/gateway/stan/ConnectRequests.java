@@ -8,8 +8,6 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.service.Replies;
-import io.stanchion.gateway.stan.codec.RequestDecoder;
-import io.stanchion.gateway.stan.logging.RefusalLog;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.CommandProto;
@@ -84,7 +82,7 @@ final class ConnectRequests implements Subscriber {
     @Override
     public boolean deliver(Message message) {
         Caller caller = Caller.of(message);
-        ConnectRequest request = RequestDecoder.connect(message);
+        ConnectRequest request = StanRequestDecoder.connect(message);
         if (request == null || !isWellFormed(request)) {
             refuse(request, caller, StanErrors.INVALID_CONNECT);
         } else if (!CLIENT_ID.matcher(request.getClientId()).matches()) {

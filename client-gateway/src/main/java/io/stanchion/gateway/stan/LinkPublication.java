@@ -2,21 +2,21 @@ package io.stanchion.gateway.stan;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.gateway.service.LinkAllowance;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.proto.command.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** A publish that came through a link, see {@link RequestLog}. Owned by the log, one thread at a time. */
-final class LinkPublication implements Publication {
-    private final PendingPublication publication;
-    private final LinkSender link;
+final class LinkPublication implements ChannelPublication {
+    private final PendingChannelPublication publication;
+    private final LinkAsSender link;
     private final FencedRefusals refusals;
     private final long epoch;
 
-    LinkPublication(PendingPublication publication, LinkSender link, FencedRefusals refusals) {
+    LinkPublication(PendingChannelPublication publication, LinkAsSender link, FencedRefusals refusals) {
         this.publication = publication;
         this.link = link;
         this.refusals = refusals;

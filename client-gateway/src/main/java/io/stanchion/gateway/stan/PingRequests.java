@@ -5,7 +5,6 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.service.Replies;
-import io.stanchion.gateway.stan.codec.RequestDecoder;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.PingSessionProto;
@@ -31,7 +30,7 @@ final class PingRequests implements Subscriber {
     @Override
     public boolean deliver(Message message) {
         Caller caller = Caller.of(message);
-        Ping ping = RequestDecoder.ping(message);
+        Ping ping = StanRequestDecoder.ping(message);
         if (ping == null || message.content().readableBytes() == message.headerBytes()) {
             return true; // nats-streaming-server does not answer either
         }

@@ -2,7 +2,7 @@ package io.stanchion.gateway.stan;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.PublishOrder;
@@ -14,11 +14,6 @@ import io.stanchion.gateway.service.BytesCache;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.Replies;
 import io.stanchion.gateway.service.WireReader;
-import io.stanchion.gateway.stan.codec.DeliverySize;
-import io.stanchion.gateway.stan.codec.LargePubMsg;
-import io.stanchion.gateway.stan.codec.PubAcks;
-import io.stanchion.gateway.stan.logging.RefusalLog;
-import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
@@ -126,7 +121,7 @@ final class PublishRequests implements Subscriber {
             Message message, byte[] payload, PubFields fields, Channel channel, @Nullable ByteBuf largeData) {
         Sender sender = message.sender();
         PublishOrder order = sender == null ? PublishOrder.UNKNOWN : sender.publishOrder();
-        PendingPublication publication = new PendingPublication(
+        PendingChannelPublication publication = new PendingChannelPublication(
                 replies,
                 counters,
                 refusals,
@@ -141,7 +136,7 @@ final class PublishRequests implements Subscriber {
         if (isLarge(message)) {
             publication.retain(message.content(), largeData);
         }
-        LinkSender link = Caller.linkOf(message);
+        LinkAsSender link = Caller.linkOf(message);
         order.submit(() -> log.publish(publication, link));
     }
 
@@ -152,8 +147,8 @@ final class PublishRequests implements Subscriber {
                 name(payload, fields.channelStart, fields.channelLength),
                 error);
         if (message.reply() != null) {
-            byte[] stored = PubAcks.stored(payload, fields.guidStart, fields.guidLength);
-            replies.send(message.reply(), Caller.loginOf(message), PubAcks.refused(stored, error));
+            byte[] stored = StanPubAcks.stored(payload, fields.guidStart, fields.guidLength);
+            replies.send(message.reply(), Caller.loginOf(message), StanPubAcks.refused(stored, error));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.stanchion.gateway.stan;
 
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.gateway.service.LinkAllowance;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Appends the requests of clients to the log. A request that came through a link needs two things more. Thread-safe.
  *
  * <ul>
- *   <li>It carries the {@link LinkSender#epoch epoch} of its link. Only the first command of a request needs the epoch: if that command is applied,
+ *   <li>It carries the {@link LinkAsSender#epoch epoch} of its link. Only the first command of a request needs the epoch: if that command is applied,
  *       no other node works on the request.
  *   <li>It is refused if the log is saturated, see {@link LinkAllowance}.
  * </ul>
@@ -32,7 +32,7 @@ final class RequestLog {
 
     /** @param onReply not called if another node serves the caller's link by now */
     void append(Caller caller, String channel, CommandProto command, Consumer<ReplyProto> onReply) {
-        LinkSender link = caller.link();
+        LinkAsSender link = caller.link();
         if (link == null) {
             log.append(channel, command, onReply);
             return;
@@ -56,7 +56,7 @@ final class RequestLog {
     }
 
     /** @param link null for a client of this node */
-    void publish(PendingPublication publication, @Nullable LinkSender link) {
+    void publish(PendingChannelPublication publication, @Nullable LinkAsSender link) {
         if (link == null) {
             log.publish(publication);
             return;

@@ -6,7 +6,6 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.service.AckSink;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.gateway.stan.logging.SubscriptionNames;
 import java.util.function.BooleanSupplier;
 
 /**

@@ -8,10 +8,6 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.Replies;
-import io.stanchion.gateway.stan.logging.RefusalLog;
-import io.stanchion.gateway.stan.logging.RequestTrace;
-import io.stanchion.gateway.stan.logging.SubscriptionNames;
-import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +34,7 @@ public final class StanService implements AutoCloseable {
     private final PublishRequests publishes;
     private final SubscribeRequests subscribes;
     private final CloseRequests closes;
-    private final AckRequests acks;
+    private final StanAckRequests acks;
     private final List<Interest> interests = new ArrayList<>();
 
     /** Creates a service, for all channels or for a partition. */
@@ -75,7 +71,7 @@ public final class StanService implements AutoCloseable {
         this.pings = new PingRequests(replies, requests, ports.sessions());
         StanAuthorizer authorizer = new StanAuthorizer(subjects, ports.deadLetters(), ports.exposed());
         this.publishes = new PublishRequests(bus, requests, replies, counters, authorizer, refusals, subjects);
-        this.acks = new AckRequests(ports.acks(), refusals);
+        this.acks = new StanAckRequests(ports.acks(), refusals);
         this.subscribes = new SubscribeRequests(subjects, owner, replies, requests, authorizer, refusals, ports);
         this.closes =
                 new CloseRequests(owner, replies, ports.log(), requests, ports.acks(), ports.sessions(), refusals);

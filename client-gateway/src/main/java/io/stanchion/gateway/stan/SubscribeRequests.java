@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Permissions;
@@ -14,9 +14,6 @@ import io.stanchion.gateway.service.AckSink;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.service.Replies;
-import io.stanchion.gateway.stan.codec.RequestDecoder;
-import io.stanchion.gateway.stan.logging.RefusalLog;
-import io.stanchion.gateway.stan.logging.SessionLog;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.SubscribeCheck;
@@ -80,7 +77,7 @@ final class SubscribeRequests implements Subscriber {
     @Override
     public boolean deliver(Message message) {
         Caller caller = Caller.of(message);
-        SubscriptionRequest request = RequestDecoder.subscribe(message);
+        SubscriptionRequest request = StanRequestDecoder.subscribe(message);
         if (request != null && owner.isForeign(request.getSubject())) {
             return true;
         }
@@ -210,7 +207,7 @@ final class SubscribeRequests implements Subscriber {
         SessionLog.subscribed(refusals.fullName(request.getClientId()), request, reply.getSubscribe());
         boolean isSent = replies.send(
                 caller, SubscriptionResponse.newBuilder().setAckInbox(ackInbox).build());
-        LinkSender link = caller.link();
+        LinkAsSender link = caller.link();
         if (link == null) {
             startDelivery(request, reply.getSubscribe(), ackInbox, isSent);
         } else {
@@ -224,7 +221,7 @@ final class SubscribeRequests implements Subscriber {
      * Python then fail to acknowledge. A heartbeat follows the response on its whole path, so its reply proves that the response has
      * arrived. Without a reply, a round trip on the link covers at least the first server.
      */
-    private void afterResponseIsRead(String clientId, LinkSender link, Runnable task) {
+    private void afterResponseIsRead(String clientId, LinkAsSender link, Runnable task) {
         Subject inbox = Subject.of(sessions.heartbeatInboxOf(clientId));
         if (!StanSubjects.isInbox(inbox)) {
             link.afterRoundTrip(task); // this replica is behind

@@ -82,7 +82,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
             long tlsMillis,
             ClientErrorLog clientErrors,
             Function<UpgradeRequest, ChannelHandler> newClient) {
-        pipeline.addLast(new RequestDecoder(LARGE_REQUESTS));
+        pipeline.addLast(new UpgradeRequestDecoder(LARGE_REQUESTS));
         pipeline.addLast(new HttpResponseEncoder());
         pipeline.addLast(
                 new Handshake(rules, tlsMillis > 0, tlsMillis + rules.timeoutMillis(), clientErrors, newClient));
@@ -128,7 +128,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter {
                         isTooLong ? "the request is too long" : "this is not HTTP");
             }
             HandshakeResult handshakeResult = HandshakeResult.on(asked, rules, isSecure);
-            context.pipeline().remove(RequestDecoder.class); // passes on what it has read beyond the request
+            context.pipeline().remove(UpgradeRequestDecoder.class); // passes on what it has read beyond the request
             if (hasMore) {
                 throw new HandshakeException(
                         HttpResponseStatus.BAD_REQUEST, "client sent data before handshake is complete");

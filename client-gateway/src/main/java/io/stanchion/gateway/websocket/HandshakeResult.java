@@ -93,7 +93,7 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
         if (text.isEmpty() || (!rules.sameOrigin() && rules.origins().isEmpty())) {
             return; // a client other than a browser could claim any origin
         }
-        Optional<Origin> origin = Origin.parse(text);
+        Optional<WebOrigin> origin = WebOrigin.parse(text);
         if (origin.isEmpty()) {
             throw new HandshakeException(HttpResponseStatus.FORBIDDEN, "origin not allowed: not a web site");
         } else if (rules.sameOrigin() && !origin.get().isSameAs(host, isSecure)) {

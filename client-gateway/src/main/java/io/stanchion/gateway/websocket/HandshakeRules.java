@@ -15,7 +15,7 @@ import java.util.Map;
  */
 public record HandshakeRules(
         boolean sameOrigin,
-        List<Origin> origins,
+        List<WebOrigin> origins,
         boolean compression,
         long timeoutMillis,
         Cookies cookies,

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.JetStreamPage;
+import io.stanchion.gateway.core.JetStreamPage;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

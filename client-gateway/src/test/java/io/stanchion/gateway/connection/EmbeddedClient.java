@@ -3,7 +3,6 @@ package io.stanchion.gateway.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;

@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.jetstream.reply.ReplyAddress;
+import io.stanchion.gateway.jetstream.ReplyAddress;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory.Usage;
 import io.stanchion.gateway.security.User.ConnectionType;

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
-import io.stanchion.gateway.connection.socket.BufferHolder;
-import io.stanchion.gateway.connection.socket.TlsHandler;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;

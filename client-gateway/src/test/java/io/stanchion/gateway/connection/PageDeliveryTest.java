@@ -6,7 +6,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.forwarding.JetStreamPage;
+import io.stanchion.gateway.core.JetStreamPage;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;

@@ -3,7 +3,6 @@ package io.stanchion.gateway.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.connection.access.StreamingPrivacy;
 import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;

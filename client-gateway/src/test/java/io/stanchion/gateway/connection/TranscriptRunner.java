@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.SubjectRules;

@@ -12,7 +12,6 @@ import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.jetstream.config.Transform;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.command.ReplyProto;

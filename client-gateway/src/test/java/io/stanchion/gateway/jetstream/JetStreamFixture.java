@@ -14,7 +14,7 @@ import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.Recipient;
@@ -160,7 +160,7 @@ final class JetStreamFixture implements StreamLog, LeaderCalls {
     }
 
     @Override
-    public void publish(Publication publication) {
+    public void publish(ChannelPublication publication) {
         throw new AssertionError("a message of NATS Streaming");
     }
 

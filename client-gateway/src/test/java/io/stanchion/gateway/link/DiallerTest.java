@@ -5,7 +5,7 @@ import static io.stanchion.gateway.link.LinkFixture.result;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.net.LeakDetectorExtension;
 import io.stanchion.gateway.security.TestKeys;

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.Origin;
+import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.Peer;

@@ -3,9 +3,9 @@ package io.stanchion.gateway.link;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.status.LinkTotals;
 import io.stanchion.gateway.link.wire.LinkProtocol;
@@ -79,7 +79,7 @@ final class LinkFixture implements AutoCloseable {
         return dialler;
     }
 
-    private static Dialect add(BlockingQueue<MinimalDialect> queue, MinimalDialect dialect) {
+    private static LinkDialect add(BlockingQueue<MinimalDialect> queue, MinimalDialect dialect) {
         queue.add(dialect);
         return dialect;
     }

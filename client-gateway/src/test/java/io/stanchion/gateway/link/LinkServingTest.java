@@ -6,18 +6,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.core.FixedStreamingGuard;
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.link.NodeFacts.Topic;
-import io.stanchion.gateway.link.serving.LinkGroup;
-import io.stanchion.gateway.link.serving.LinkServing;
-import io.stanchion.gateway.link.serving.ServedLink;
-import io.stanchion.gateway.link.serving.ServedLink.State;
+import io.stanchion.gateway.link.ServedLink.State;
 import io.stanchion.proto.Login;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,10 +44,10 @@ class LinkServingTest {
         final RawPeer wire;
         final Link connection;
         final ServedLink link;
-        final LinkSender sender;
+        final LinkAsSender sender;
         private int pings;
 
-        Peer(RawPeer wire, Link connection, ServedLink link, LinkSender sender) {
+        Peer(RawPeer wire, Link connection, ServedLink link, LinkAsSender sender) {
             this.wire = wire;
             this.connection = connection;
             this.link = link;
@@ -100,7 +97,7 @@ class LinkServingTest {
                 null,
                 Scope.SERVICE,
                 request -> served.add(
-                        request.content().toString(ISO_8859_1) + "@" + ((LinkSender) request.sender()).epoch()));
+                        request.content().toString(ISO_8859_1) + "@" + ((LinkAsSender) request.sender()).epoch()));
     }
 
     @AfterEach
@@ -114,7 +111,7 @@ class LinkServingTest {
         MinimalDialect dialect = node.nextAccepted();
         LinkBinding binding = result(dialect.bound);
         ServedLink link = serving.open(dialect.link, kind, name, "far");
-        LinkSender sender = link.attach(binding.accountLink(), login, Permissions.ALL);
+        LinkAsSender sender = link.attach(binding.accountLink(), login, Permissions.ALL);
         binding.setSender(sender);
         return new Peer(wire, dialect.link, link, sender);
     }

@@ -9,12 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.flow.SendWindows;
+import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.net.LeakDetectorExtension;

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.status.CloseReason;
-import io.stanchion.gateway.core.forwarding.Hop;
-import io.stanchion.gateway.core.forwarding.InterestFilter;
+import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The smallest handshake in the spelling of leaf links: INFO, TLS if the acceptor has it, CONNECT, INFO. Then it binds the global account. */
-final class MinimalDialect implements Dialect {
+final class MinimalDialect implements LinkDialect {
     final Link link;
     final CompletableFuture<LinkBinding> bound = new CompletableFuture<>();
     final CompletableFuture<CloseReason> closed = new CompletableFuture<>();

@@ -3,7 +3,7 @@ package io.stanchion.gateway.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.gateway.connection.order.ReconnectCoordinator;
+import io.stanchion.gateway.connection.ReconnectCoordinator;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;

@@ -7,7 +7,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.forwarding.Origin;
+import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.ServiceFixture;

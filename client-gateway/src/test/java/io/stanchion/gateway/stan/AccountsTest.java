@@ -3,7 +3,7 @@ package io.stanchion.gateway.stan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.proto.command.CloseSubscriptionProto;
 import io.stanchion.proto.command.OpenSessionProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -90,12 +90,12 @@ class AccountsTest {
                 "_STAN.pub.test-cluster.orders",
                 message.toBuilder().setConnId(CONN_ID).build());
 
-        assertThat(home.log.publications).extracting(Publication::channel).containsExactly("orders");
-        assertThat(home.log.publications).extracting(Publication::clientId).containsExactly("me");
+        assertThat(home.log.publications).extracting(ChannelPublication::channel).containsExactly("orders");
+        assertThat(home.log.publications).extracting(ChannelPublication::clientId).containsExactly("me");
         assertThat(billing.log.publications)
-                .extracting(Publication::channel)
+                .extracting(ChannelPublication::channel)
                 .containsExactly("BILLING/orders", "BILLING/orders");
-        assertThat(billing.log.publications).extracting(Publication::clientId).containsExactly("BILLING/me", "");
+        assertThat(billing.log.publications).extracting(ChannelPublication::clientId).containsExactly("BILLING/me", "");
         assertThat(billing.log.publications.get(1).connId().toStringUtf8()).isEqualTo("BILLING/conn");
     }
 
@@ -125,7 +125,7 @@ class AccountsTest {
         assertThat(home.log.commands.get(0).getCloseSession().getSession()).isZero();
         assertThat(home.log.last().getCloseSubscription().getClientId()).isEqualTo("/BILLING/me");
         assertThat(home.log.last().getCloseSubscription().getChannel()).isEqualTo("/BILLING/orders");
-        assertThat(home.log.publications).extracting(Publication::clientId).containsExactly("/BILLING/me");
+        assertThat(home.log.publications).extracting(ChannelPublication::clientId).containsExactly("/BILLING/me");
 
         home.ask(
                 "_STAN.discover.test-cluster.pings",

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.FencedRefusals;
 import io.stanchion.gateway.service.LinkAllowance;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
@@ -84,7 +84,7 @@ class LinkRequestsTest {
                 .extracting(CommandProto::getLinkEpoch)
                 .hasSize(6)
                 .containsOnly(7L);
-        assertThat(stan.log.publications).extracting(Publication::linkEpoch).containsExactly(7L);
+        assertThat(stan.log.publications).extracting(ChannelPublication::linkEpoch).containsExactly(7L);
     }
 
     @Test
@@ -175,7 +175,7 @@ class LinkRequestsTest {
         stan.ask(PUB, PUBLISH, hub);
         assertThat(stan.log.publications).as("a link with little traffic").hasSize(3);
 
-        stan.log.publications.forEach(Publication::onStored);
+        stan.log.publications.forEach(ChannelPublication::onStored);
         stan.ask(PUB, PUBLISH, leaf);
         assertThat(stan.log.publications).hasSize(4);
     }
@@ -197,7 +197,7 @@ class LinkRequestsTest {
         stan.ask(PUB, PUBLISH, new StubLink(0, 0));
         stan.ask(PUB, PUBLISH);
         List<Integer> instances =
-                stan.log.publications.stream().map(Publication::instance).toList();
+                stan.log.publications.stream().map(ChannelPublication::instance).toList();
 
         assertThat(instances.get(0)).isEqualTo(instances.get(1));
         assertThat(instances.subList(1, 4)).doesNotHaveDuplicates();
@@ -322,7 +322,7 @@ class LinkRequestsTest {
         lastPublication().onRefused(Refusals.of(Refusal.Code.NO_LEADER));
     }
 
-    private Publication lastPublication() {
+    private ChannelPublication lastPublication() {
         return stan.log.publications.get(stan.log.publications.size() - 1);
     }
 
@@ -331,7 +331,7 @@ class LinkRequestsTest {
     }
 
     /** A link that may do everything. The test ends its round trips. */
-    private static final class StubLink implements LinkSender {
+    private static final class StubLink implements LinkAsSender {
         final List<Runnable> roundTrips = new ArrayList<>();
         final int serverKey;
         long epoch;

@@ -8,9 +8,9 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.stan.partition.Partition;
-import io.stanchion.gateway.stan.partition.PatternSet;
+import io.stanchion.gateway.stan.partition.PartitionPatterns;
 import io.stanchion.gateway.stan.partition.SessionDirectory;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.OpenSessionReply;
@@ -71,7 +71,7 @@ class PartitionRequestsTest {
         channels.forEach(channel -> publish("known", channel));
 
         assertThat(fixture.log.publications)
-                .extracting(Publication::channel)
+                .extracting(ChannelPublication::channel)
                 .containsExactly("a.b", "a.c", "c.b", "a.b", "a.c", "c.b", "c.c", "c.b", "c.c");
     }
 
@@ -105,13 +105,13 @@ class PartitionRequestsTest {
         register("new", "_INBOX.new");
         publish("new", "a.3");
         close("new");
-        assertThat(fixture.log.publications).extracting(Publication::channel).containsExactly("a.2");
+        assertThat(fixture.log.publications).extracting(ChannelPublication::channel).containsExactly("a.2");
         assertThat(fixture.log.last().hasOpenSession()).isTrue();
 
         fixture.log.answer(ReplyProto.getDefaultInstance());
         passTime();
 
-        assertThat(fixture.log.publications).extracting(Publication::channel).containsExactly("a.2", "a.1", "a.3");
+        assertThat(fixture.log.publications).extracting(ChannelPublication::channel).containsExactly("a.2", "a.1", "a.3");
         assertThat(fixture.log.last().hasCloseSession()).isTrue();
     }
 
@@ -239,7 +239,7 @@ class PartitionRequestsTest {
     }
 
     private void own(String... patterns) {
-        partition.own(PatternSet.of(List.of(patterns)));
+        partition.own(PartitionPatterns.of(List.of(patterns)));
     }
 
     private void register(String clientId, String heartbeatInbox) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.stan.MsgProto;
@@ -36,7 +36,7 @@ class PublishRequestsTest {
     @Test
     void shouldHandARecordToTheLogAndAckWhenItIsStored() throws Exception {
         stan.ask(PUB, PUBLISH);
-        Publication publication = onlyPublication();
+        ChannelPublication publication = onlyPublication();
 
         assertThat(publication.channel()).isEqualTo("orders");
         assertThat(publication.connId()).isEqualTo(ByteString.copyFromUtf8("conn"));
@@ -244,7 +244,7 @@ class PublishRequestsTest {
                     .build();
             stan.log.publications.clear();
             stan.ask(PUB, publish);
-            Publication publication = onlyPublication();
+            ChannelPublication publication = onlyPublication();
             assertThat(publication.channel()).isEqualTo(publish.getSubject());
             assertThat(publication.connId()).isEqualTo(publish.getConnId());
             if (publish.getConnId().isEmpty()) {
@@ -272,12 +272,12 @@ class PublishRequestsTest {
         }
     }
 
-    private Publication onlyPublication() {
+    private ChannelPublication onlyPublication() {
         assertThat(stan.log.publications).hasSize(1);
         return stan.log.publications.get(0);
     }
 
-    private static byte[] record(Publication publication) {
+    private static byte[] record(ChannelPublication publication) {
         byte[] target = new byte[publication.recordBytes() + 7];
         publication.writeRecord(target, 7);
         return Arrays.copyOfRange(target, 7, target.length);

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.service.AckSink;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.AckProto;
@@ -20,7 +20,7 @@ final class RecordedLog implements ReplicatedLog, AckSink {
     /** Those of {@link #commands} that may wait for the next batch. */
     final List<CommandProto> commandsThatCanWait = new ArrayList<>();
 
-    final List<Publication> publications = new ArrayList<>();
+    final List<ChannelPublication> publications = new ArrayList<>();
     final List<String> acks = new ArrayList<>();
 
     /** Ack inboxes of subscriptions whose clients have their answer. */
@@ -44,7 +44,7 @@ final class RecordedLog implements ReplicatedLog, AckSink {
     }
 
     @Override
-    public void publish(Publication publication) {
+    public void publish(ChannelPublication publication) {
         publications.add(publication);
     }
 

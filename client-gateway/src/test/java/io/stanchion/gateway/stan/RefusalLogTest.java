@@ -3,7 +3,6 @@ package io.stanchion.gateway.stan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.service.RateLimitedLog;
-import io.stanchion.gateway.stan.logging.RefusalLog;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.proto.stan.SubscriptionRequest;

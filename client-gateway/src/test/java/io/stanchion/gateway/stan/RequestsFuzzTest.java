@@ -10,8 +10,7 @@ import com.google.protobuf.Parser;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.service.Publication;
-import io.stanchion.gateway.stan.codec.RequestDecoder;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.stan.Ack;
 import io.stanchion.proto.stan.CloseRequest;
@@ -75,11 +74,11 @@ class RequestsFuzzTest extends FuzzTarget {
     @Override
     protected void check(byte[] input, Path scratch) throws InvalidProtocolBufferException {
         Message message = new Message(Subject.of("a"), null, 0, Unpooled.wrappedBuffer(input));
-        compare(input, ConnectRequest.parser(), RequestDecoder.connect(message));
-        compare(input, SubscriptionRequest.parser(), RequestDecoder.subscribe(message));
-        compare(input, UnsubscribeRequest.parser(), RequestDecoder.unsubscribe(message));
-        compare(input, CloseRequest.parser(), RequestDecoder.close(message));
-        compare(input, Ping.parser(), RequestDecoder.ping(message));
+        compare(input, ConnectRequest.parser(), StanRequestDecoder.connect(message));
+        compare(input, SubscriptionRequest.parser(), StanRequestDecoder.subscribe(message));
+        compare(input, UnsubscribeRequest.parser(), StanRequestDecoder.unsubscribe(message));
+        compare(input, CloseRequest.parser(), StanRequestDecoder.close(message));
+        compare(input, Ping.parser(), StanRequestDecoder.ping(message));
 
         for (String subject : List.of(
                 SUBJECTS.connects(),
@@ -101,7 +100,7 @@ class RequestsFuzzTest extends FuzzTarget {
         ServiceFixture stan = new ServiceFixture();
         stan.ask(SUBJECTS.publishes() + ".orders", input);
         PubMsg sent = parse(input, PubMsg.parser());
-        for (Publication publication : stan.log.publications) {
+        for (ChannelPublication publication : stan.log.publications) {
             byte[] record = new byte[publication.recordBytes()];
             publication.writeRecord(record, 0);
             publication.onStored();

@@ -20,7 +20,6 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ExposedChannels;
-import io.stanchion.gateway.stan.metrics.StanCounters;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;

@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.stanchion.gateway.connection.socket.DecodingQueue;
+import io.stanchion.gateway.connection.DecodingQueue;
 import io.stanchion.gateway.core.flow.TimeShare;
 import io.stanchion.gateway.websocket.HandshakeRules.Cookies;
 import io.stanchion.testkit.SeededTest;

@@ -22,7 +22,7 @@ class HandshakeTest {
         return new HandshakeRules(
                 sameOrigin,
                 List.of(origins).stream()
-                        .map(text -> Origin.parse(text).orElseThrow())
+                        .map(text -> WebOrigin.parse(text).orElseThrow())
                         .toList(),
                 true,
                 2_000,

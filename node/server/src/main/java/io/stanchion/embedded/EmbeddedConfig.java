@@ -3,7 +3,7 @@ package io.stanchion.embedded;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -36,33 +36,33 @@ public final class MemoryBudget {
     }
 
     /** For a session, a channel, a consumer or a subscription. */
-    public Charge newCharge(Owner owner) {
-        return new Charge(objects, owner);
+    public BudgetCharge newCharge(BudgetOwner owner) {
+        return new BudgetCharge(objects, owner);
     }
 
     /** Creates the second charge of a session, which counts against the session reserve. */
-    public Charge newReserveCharge(Owner owner) {
-        return new Charge(sessions, owner);
+    public BudgetCharge newReserveCharge(BudgetOwner owner) {
+        return new BudgetCharge(sessions, owner);
     }
 
-    public PendingCharge newPendingCharge(Owner owner) {
-        return new PendingCharge(this, new Charge(pending, owner));
+    public PendingCharge newPendingCharge(BudgetOwner owner) {
+        return new PendingCharge(this, new BudgetCharge(pending, owner));
     }
 
     /**
      * Returns why the owner cannot use {@code bytes} more for channels, consumers and subscriptions, or null if it can.
      */
-    public @Nullable Refusal refusal(Owner owner, long bytes) {
+    public @Nullable Refusal refusal(BudgetOwner owner, long bytes) {
         return objects.refusal(owner, bytes, objectsMaxBytes());
     }
 
     /** Like {@link #refusal}, for a session, which may also use the reserve. */
-    public @Nullable Refusal sessionRefusal(Owner owner, long bytes) {
+    public @Nullable Refusal sessionRefusal(BudgetOwner owner, long bytes) {
         return sessions.refusal(owner, bytes, reserveBytes()) == null ? null : refusal(owner, bytes);
     }
 
     /** Like {@link #refusal}, for pending messages. */
-    public @Nullable Refusal pendingRefusal(Owner owner, long bytes) {
+    public @Nullable Refusal pendingRefusal(BudgetOwner owner, long bytes) {
         return pending.refusal(owner, bytes, pendingMaxBytes());
     }
 

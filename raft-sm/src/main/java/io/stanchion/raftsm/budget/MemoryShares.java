@@ -20,7 +20,7 @@ final class MemoryShares {
     private static final int USER_FACTOR = 6;
     private static final int ACCOUNT_FACTOR = 16;
 
-    private final Map<Owner, UserUsage> users = new TreeMap<>();
+    private final Map<BudgetOwner, UserUsage> users = new TreeMap<>();
     private final Map<String, AccountUsage> accounts = new TreeMap<>();
     private long bytes;
 
@@ -29,14 +29,14 @@ final class MemoryShares {
         int users;
     }
 
-    /** Exists while a {@link Charge} refers to it. So changing a charge needs no lookup. */
+    /** Exists while a {@link BudgetCharge} refers to it. So changing a charge needs no lookup. */
     final class UserUsage {
-        final Owner owner;
+        final BudgetOwner owner;
         private final AccountUsage account;
         private long held;
         private int charges;
 
-        private UserUsage(Owner owner) {
+        private UserUsage(BudgetOwner owner) {
             this.owner = owner;
             this.account = accounts.computeIfAbsent(owner.account(), name -> new AccountUsage());
             account.users++;
@@ -66,7 +66,7 @@ final class MemoryShares {
         }
     }
 
-    UserUsage retain(Owner owner) {
+    UserUsage retain(BudgetOwner owner) {
         UserUsage usage = users.computeIfAbsent(owner, UserUsage::new);
         usage.charges++;
         return usage;
@@ -76,14 +76,14 @@ final class MemoryShares {
         return bytes;
     }
 
-    long bytesOf(Owner owner) {
+    long bytesOf(BudgetOwner owner) {
         UserUsage usage = users.get(owner);
         return usage == null ? 0 : usage.held;
     }
 
     /** Returns why the owner cannot use {@code more} additional bytes, or null if it can. */
     @Nullable
-    Refusal refusal(Owner owner, long more, long maxBytes) {
+    Refusal refusal(BudgetOwner owner, long more, long maxBytes) {
         AccountUsage account = accounts.get(owner.account());
         long ofAccount = account == null ? 0 : account.bytes;
         long forAccount = availableToAccount(ofAccount, maxBytes);

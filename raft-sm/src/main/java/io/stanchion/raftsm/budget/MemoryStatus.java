@@ -17,5 +17,5 @@ public record MemoryStatus(Part objects, Part pending) {
      */
     public record Part(long bytes, long maxBytes, List<Holder> largestOwners) {}
 
-    public record Holder(Owner owner, long bytes) {}
+    public record Holder(BudgetOwner owner, long bytes) {}
 }

@@ -18,10 +18,10 @@ public final class PendingCharge {
     static final int RANGES_PREPAID = 2;
 
     private final MemoryBudget budget;
-    private final Charge charge;
+    private final BudgetCharge charge;
     private int ranges;
 
-    PendingCharge(MemoryBudget budget, Charge charge) {
+    PendingCharge(MemoryBudget budget, BudgetCharge charge) {
         this.budget = budget;
         this.charge = charge;
     }
@@ -49,11 +49,11 @@ public final class PendingCharge {
         return (int) Math.max(0, Math.min(rangesMax - ranges, spare));
     }
 
-    public Owner owner() {
+    public BudgetOwner owner() {
         return charge.owner();
     }
 
-    public void transfer(Owner owner) {
+    public void transfer(BudgetOwner owner) {
         charge.transfer(owner);
     }
 

@@ -3,8 +3,6 @@ package io.stanchion.raftsm.command;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.command.ChunkProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChunkedData;
 

@@ -7,9 +7,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.UploadProto;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChunkedData;
 
@@ -20,14 +18,14 @@ import io.stanchion.raftsm.model.row.ChunkedData;
  */
 public record AppendLarge(UploadProto upload, Message message) implements Command {
     /** A command that can store a large message. */
-    public sealed interface Message permits Append, Copy, ImportMessages, Publish {
+    public sealed interface Message permits ChannelAppend, Copy, ImportMessages, StreamAppend {
         ByteString records();
 
         /** The same command with other records. */
         Command with(ByteString records);
 
         /** Who is charged for the memory that the message takes. */
-        Owner owner(MachineState state);
+        BudgetOwner owner(MachineState state);
     }
 
     public static String check(CommandProto proto) {
@@ -51,7 +49,7 @@ public record AppendLarge(UploadProto upload, Message message) implements Comman
         if (data == null || data.bytes() != upload.getBytes()) {
             return Outcome.refused(Refusal.Code.OVERLOADED); // the proposer gave up on a chunk that had waited too long
         }
-        Owner owner = message.owner(state);
+        BudgetOwner owner = message.owner(state);
         Refusal refusal = state.budget().refusal(owner, MemoryCost.ofLargeMessage(owner.user()));
         if (refusal != null) {
             return Outcome.refused(refusal);

@@ -3,8 +3,6 @@ package io.stanchion.raftsm.command;
 import io.stanchion.proto.command.AssignLinksProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.MachineState;
 
 /**

@@ -3,8 +3,6 @@ package io.stanchion.raftsm.command;
 import io.stanchion.proto.command.CloseSubscriptionReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.Consumer;

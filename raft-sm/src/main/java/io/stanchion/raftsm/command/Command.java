@@ -1,12 +1,10 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.MachineState;
 
 /** A command in the Raft log, with the logic that applies it. */
 public sealed interface Command
-        permits Append,
+        permits ChannelAppend,
                 AppendChunk,
                 AppendLarge,
                 CreateStream,
@@ -14,7 +12,7 @@ public sealed interface Command
                 DeleteStream,
                 PurgeStream,
                 DeleteMessage,
-                Publish,
+                StreamAppend,
                 Copy,
                 Ack,
                 OpenSession,

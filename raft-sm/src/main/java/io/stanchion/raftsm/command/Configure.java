@@ -1,10 +1,8 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.bridge.Bridge;
+import io.stanchion.raftsm.model.ProtocolBridge;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 
 /**
@@ -24,7 +22,7 @@ public record Configure(ReplicatedSettings settings, long term) implements Comma
             state.configure(settings, out);
             closeSessionsOutsideOfPartition(state, out);
         }
-        new Bridge(state).configure(out);
+        new ProtocolBridge(state).configure(out);
         state.enforceLimits(out);
         return Outcome.of(out);
     }

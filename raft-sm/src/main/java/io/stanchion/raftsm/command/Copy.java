@@ -4,13 +4,11 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.stream.CopyProto;
 import io.stanchion.proto.stream.PublishProto;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.model.stream.Streams;
+import io.stanchion.raftsm.model.Stream;
+import io.stanchion.raftsm.model.Streams;
 
 /**
  * Stores messages that the leader has read from the mirror or a source of a stream, and moves the position in that origin.
@@ -35,7 +33,7 @@ public record Copy(String account, String name, PublishProto run, ByteString rec
         if (step.getLast() < previous) {
             return "a copy that ends before its last record";
         }
-        return count == 0 ? "" : Publish.check(run);
+        return count == 0 ? "" : StreamAppend.check(run);
     }
 
     @Override
@@ -55,10 +53,10 @@ public record Copy(String account, String name, PublishProto run, ByteString rec
     }
 
     @Override
-    public Owner owner(MachineState state) {
+    public BudgetOwner owner(MachineState state) {
         Stream stream = state.streams().get(account, name);
         return stream == null
-                ? Owner.adminOf(Streams.channelName(account, name))
+                ? BudgetOwner.adminOf(Streams.channelName(account, name))
                 : stream.channel().owner();
     }
 }

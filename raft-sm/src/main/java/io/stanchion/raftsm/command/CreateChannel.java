@@ -3,9 +3,7 @@ package io.stanchion.raftsm.command;
 import io.stanchion.proto.command.CreateReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 
@@ -13,7 +11,7 @@ import io.stanchion.raftsm.model.MachineState;
 public record CreateChannel(String channel) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
-        Owner creator = Owner.adminOf(channel);
+        BudgetOwner creator = BudgetOwner.adminOf(channel);
         Refusal refusal = state.channelRefusal(channel, creator);
         if (refusal != null) {
             return Outcome.refused(refusal);

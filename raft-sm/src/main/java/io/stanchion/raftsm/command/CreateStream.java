@@ -6,34 +6,32 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.bridge.Bridge;
+import io.stanchion.raftsm.model.ProtocolBridge;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
-import io.stanchion.raftsm.model.stream.ChannelConfigs;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.model.stream.Streams;
+import io.stanchion.raftsm.model.ChannelConfigs;
+import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.Stream;
+import io.stanchion.raftsm.model.Streams;
 import java.util.Objects;
 
 /** Creates a stream. Creating it again with the same configuration succeeds, and changes nothing. */
-public record CreateStream(String account, StreamConfig config, Owner creator) implements Command {
+public record CreateStream(String account, StreamConfig config, BudgetOwner creator) implements Command {
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         Stream known = state.streams().get(account, config.getName());
         if (known != null) {
-            return Bridge.hasConfig(known, config)
+            return ProtocolBridge.hasConfig(known, config)
                     ? StreamReplies.of(
                             StreamReplies.describe(known).setExisted(true).build(), out)
                     : StreamReplies.error(JetStreamError.STREAM_NAME_IN_USE.toProto());
         }
         ApiError error =
                 state.streams().check(account, null, config, state.settings().jetStream());
-        Bridge bridge = new Bridge(state);
+        ProtocolBridge bridge = new ProtocolBridge(state);
         error = error != null ? error : bridge.check(account, null, config);
         String channel = bridge.channelFor(account, config);
         if (error != null) {
@@ -55,7 +53,7 @@ public record CreateStream(String account, StreamConfig config, Owner creator) i
     private Outcome createChannel(String name, ApplyContext context, MachineState state) {
         ChannelLimits limits = state.limitsOf(name);
         ApiError error = ChannelConfigs.check(ChannelConfigs.withLimits(config, limits), config, limits);
-        Owner owner = Owner.of(name, creator.user(), creator.source());
+        BudgetOwner owner = BudgetOwner.of(name, creator.user(), creator.source());
         Refusal refusal = state.channelRefusal(name, owner);
         refusal = refusal != null ? refusal : state.budget().refusal(owner, MemoryCost.ofStream(config));
         if (error != null || refusal != null) {
@@ -68,7 +66,7 @@ public record CreateStream(String account, StreamConfig config, Owner creator) i
         if (!(state.openChannel(name, owner, context.index(), out).stream() instanceof ChannelStream created)) {
             return StreamReplies.error(JetStreamError.CHANNEL_OVERLAPS.toProto()); // it exists, and is no stream
         }
-        new Bridge(state).update(created, config, out);
+        new ProtocolBridge(state).update(created, config, out);
         return StreamReplies.of(StreamReplies.describe(created).build(), out);
     }
 }

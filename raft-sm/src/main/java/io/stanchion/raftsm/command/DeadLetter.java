@@ -11,9 +11,7 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.record.DeadLetterStatsRecord;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.EffectCollector;
@@ -73,7 +71,7 @@ public record DeadLetter(long term, List<Letter> letters) implements Command {
             return reply.setLate(true).build();
         }
         if (!letter.channel.isEmpty()) {
-            Owner creator = Owner.adminOf(letter.channel);
+            BudgetOwner creator = BudgetOwner.adminOf(letter.channel);
             Refusal refusal = state.refusalToStore(letter.channel, creator);
             if (refusal == null && data != null) {
                 refusal = state.budget()

@@ -4,13 +4,11 @@ import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RemovalReply;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Subscription;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
+import io.stanchion.raftsm.model.JetStreamMembers;
 import java.util.Collection;
 import java.util.List;
 

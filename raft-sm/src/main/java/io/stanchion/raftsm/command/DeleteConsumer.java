@@ -3,14 +3,12 @@ package io.stanchion.raftsm.command;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerCommandReply;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.consumer.JetStreamMember;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
-import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.JetStreamMember;
+import io.stanchion.raftsm.model.JetStreamMembers;
+import io.stanchion.raftsm.model.SharedDurables;
+import io.stanchion.raftsm.model.Stream;
 
 /** Deletes a JetStream consumer, at the request of a client or because the leader has found it inactive. */
 public record DeleteConsumer(DeleteConsumerProto proto) implements Command {

@@ -2,12 +2,10 @@ package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.Stream;
 
 /** Removes one message from a stream, which leaves a hole. */
 public record DeleteMessage(String account, String name, long sequence) implements Command {

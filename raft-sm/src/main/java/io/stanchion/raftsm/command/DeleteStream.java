@@ -3,14 +3,12 @@ package io.stanchion.raftsm.command;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.bridge.Bridge;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.ProtocolBridge;
+import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.Stream;
 
 /** Deletes a stream with its messages and consumers. */
 public record DeleteStream(String account, String name) implements Command {
@@ -19,7 +17,7 @@ public record DeleteStream(String account, String name) implements Command {
         Stream stream = state.streams().get(account, name);
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
-        } else if (Bridge.hasSubscribers(stream)) {
+        } else if (ProtocolBridge.hasSubscribers(stream)) {
             return StreamReplies.error(JetStreamError.CHANNEL_IN_USE.toProto());
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());

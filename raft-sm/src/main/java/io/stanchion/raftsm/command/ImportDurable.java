@@ -6,10 +6,8 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ChannelImport;
 import io.stanchion.raftsm.model.Consumer;
@@ -72,7 +70,7 @@ public record ImportDurable(
 
     /** @param earlier the copy that this one replaces; null if there is none */
     private @Nullable Refusal memoryRefusal(@Nullable Consumer earlier, MemoryBudget budget) {
-        Owner owner = Owner.adminOf(channel);
+        BudgetOwner owner = BudgetOwner.adminOf(channel);
         long bytes = name.cost() + MemoryCost.ofSubscription(member.getClientId(), "", "", owner.user());
         int ranges = pending.ranges()
                 - (earlier == null ? 0 : earlier.members().get(0).pending().rangeCount());

@@ -6,9 +6,7 @@ import io.stanchion.proto.command.ImportMessagesProto;
 import io.stanchion.proto.command.ImportReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ChannelImport;
 import io.stanchion.raftsm.model.EffectCollector;
@@ -55,7 +53,7 @@ public record ImportMessages(
 
     @Override
     public Outcome apply(ApplyContext context, MachineState state) {
-        Owner creator = Owner.adminOf(channel);
+        BudgetOwner creator = BudgetOwner.adminOf(channel);
         Refusal refusal = state.refusalToStore(channel, creator);
         if (refusal != null) {
             return Outcome.refused(refusal);
@@ -84,8 +82,8 @@ public record ImportMessages(
     }
 
     @Override
-    public Owner owner(MachineState state) {
-        return Owner.adminOf(channel);
+    public BudgetOwner owner(MachineState state) {
+        return BudgetOwner.adminOf(channel);
     }
 
     static ReplyProto reply(Channel channel, ImportReply.Outcome outcome) {

@@ -3,16 +3,14 @@ package io.stanchion.raftsm.command;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.MoveConsumerProto;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.ConsumerSeek;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StartPosition;
-import io.stanchion.raftsm.model.consumer.JetStreamMember;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.model.stream.StreamContent;
+import io.stanchion.raftsm.model.JetStreamMember;
+import io.stanchion.raftsm.model.JetStreamMembers;
+import io.stanchion.raftsm.model.Stream;
+import io.stanchion.raftsm.model.StreamContent;
 
 /** An administrator moves a JetStream consumer to another position, as {@link MoveDurable} does for NATS Streaming. */
 public record MoveConsumer(String account, String name, MoveConsumerProto move) implements Command {

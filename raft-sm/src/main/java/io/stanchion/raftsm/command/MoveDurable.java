@@ -4,8 +4,6 @@ import io.stanchion.proto.command.MoveDurableProto;
 import io.stanchion.proto.command.MoveReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;

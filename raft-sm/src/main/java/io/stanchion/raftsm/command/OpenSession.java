@@ -5,8 +5,6 @@ import io.stanchion.proto.command.OpenSessionReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.record.SessionRecord;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.ImportPhase;

@@ -3,8 +3,6 @@ package io.stanchion.raftsm.command;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.Refusal;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.effect.Effect.HeartbeatNow;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;

@@ -3,12 +3,10 @@ package io.stanchion.raftsm.command;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RemovalReply;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.bridge.Bridge;
+import io.stanchion.raftsm.model.ProtocolBridge;
 
 /**
  * An administrator deletes the oldest messages of a channel. Their sequences are not reused. One entry deletes a
@@ -25,7 +23,7 @@ public record PurgeChannel(String channel, long last, long ageNanos, long channe
         if (known == null) {
             return Outcome.refused(Refusal.Code.UNKNOWN_CHANNEL);
         }
-        Refusal ofView = Bridge.refusalToPurge(known);
+        Refusal ofView = ProtocolBridge.refusalToPurge(known);
         if (ofView != null) {
             return Outcome.refused(ofView);
         }

@@ -2,11 +2,9 @@ package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.stream.PurgeProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.Stream;
 
 /** Removes messages from a stream. One entry removes a limited number; the reply says whether the proposer must ask again. */
 public record PurgeStream(String account, String name, PurgeProto request) implements Command {

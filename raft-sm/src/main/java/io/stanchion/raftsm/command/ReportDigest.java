@@ -2,8 +2,6 @@ package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReportDigestProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.Digest;
 

@@ -4,8 +4,6 @@ import io.stanchion.proto.command.LimitReply;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SetPatternLimitsProto;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;

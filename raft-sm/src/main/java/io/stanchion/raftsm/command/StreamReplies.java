@@ -6,11 +6,10 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
-import io.stanchion.raftsm.model.stream.ChannelConfigs;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.ChannelConfigs;
+import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.Stream;
 
 /** The outcomes of the commands of streams. */
 final class StreamReplies {

@@ -6,9 +6,7 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SubscribeReply;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.Consumer;
@@ -20,7 +18,7 @@ import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.SubscriptionOptions;
 import io.stanchion.raftsm.model.Subscriptions;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
+import io.stanchion.raftsm.model.SharedDurables;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +49,7 @@ public record Subscribe(
         if (session == null) {
             return Outcome.refused(Refusal.Code.UNKNOWN_CLIENT);
         }
-        Owner owner = session.ownerIn(channel);
+        BudgetOwner owner = session.ownerIn(channel);
         Refusal noChannel = state.channelRefusal(channel, owner);
         if (noChannel != null) {
             return Outcome.refused(noChannel);
@@ -72,7 +70,7 @@ public record Subscribe(
     }
 
     /** The memory that this request needs. Resuming a durable needs none, unless it brings unusually long names. */
-    private long addedBytes(Owner owner, MachineState state) {
+    private long addedBytes(BudgetOwner owner, MachineState state) {
         long member = MemoryCost.ofSubscription(clientId, options.inbox(), options.ackInbox(), owner.user());
         Channel known = state.channel(channel);
         Consumer consumer = known == null ? null : known.consumer(name());
@@ -125,7 +123,7 @@ public record Subscribe(
     private Outcome subscribe(ApplyContext context, ClientSession session, MachineState state) {
         Subscriptions subscriptions = state.subscriptions();
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        Owner owner = session.ownerIn(channel);
+        BudgetOwner owner = session.ownerIn(channel);
         Channel opened = state.openChannel(channel, owner, context.index(), out);
         opened.enforce(out); // so that the start position skips expired messages
         Subscription replaced = registered(state);

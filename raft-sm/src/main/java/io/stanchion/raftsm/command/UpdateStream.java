@@ -4,13 +4,11 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.bridge.Bridge;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.ProtocolBridge;
+import io.stanchion.raftsm.model.ChannelStream;
+import io.stanchion.raftsm.model.Stream;
 
 /** Replaces the configuration of a stream. The new limits also apply to the stored messages. */
 public record UpdateStream(String account, StreamConfig config) implements Command {
@@ -20,7 +18,7 @@ public record UpdateStream(String account, StreamConfig config) implements Comma
         if (stream == null) {
             return StreamReplies.NOT_FOUND;
         }
-        Bridge bridge = new Bridge(state);
+        ProtocolBridge bridge = new ProtocolBridge(state);
         ApiError error = bridge.check(account, stream, config);
         error = error != null
                 ? error

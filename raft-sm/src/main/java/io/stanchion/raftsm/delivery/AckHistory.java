@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 
 /**
  * The leader's statistics of a member's acks. They show since when a subscriber is stuck, and do not affect delivery.

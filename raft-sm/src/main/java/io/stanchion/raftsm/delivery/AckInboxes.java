@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.FormerInbox;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,13 +25,13 @@ final class AckInboxes {
     private final Map<String, FormerEntry> formerMembers = new LinkedHashMap<>();
 
     /** The keys of {@link #formerMembers}, oldest first. No set is empty. */
-    private final Map<Owner, Set<String>> formerByOwner = new HashMap<>();
+    private final Map<BudgetOwner, Set<String>> formerByOwner = new HashMap<>();
 
     /**
      * @param consumer its ID, so that a consumer that is gone does not stay in memory
      * @param last later messages were never delivered to that member
      */
-    record FormerEntry(long consumer, long last, Owner owner) {}
+    record FormerEntry(long consumer, long last, BudgetOwner owner) {}
 
     void add(Member member) {
         if (member.state.isOnline()) {
@@ -62,7 +62,7 @@ final class AckInboxes {
     /** Returns the former inboxes of the consumer's owner. */
     private Set<String> remember(String ackInbox, Dispatcher consumer, long last) {
         forget(ackInbox);
-        Owner owner = consumer.rangeLimits.charge.owner();
+        BudgetOwner owner = consumer.rangeLimits.charge.owner();
         formerMembers.put(ackInbox, new FormerEntry(consumer.id(), last, owner));
         Set<String> ofOwner = formerByOwner.computeIfAbsent(owner, first -> new LinkedHashSet<>());
         ofOwner.add(ackInbox);

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

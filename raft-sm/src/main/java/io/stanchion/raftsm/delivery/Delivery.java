@@ -2,7 +2,7 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Recipient;
-import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.Span;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;

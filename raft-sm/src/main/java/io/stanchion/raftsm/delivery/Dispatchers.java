@@ -3,7 +3,7 @@ package io.stanchion.raftsm.delivery;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.raftsm.budget.MemoryBudget;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;

@@ -2,9 +2,9 @@ package io.stanchion.raftsm.delivery;
 
 import static java.util.Objects.requireNonNull;
 
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.Span;
 import java.util.List;
 import java.util.function.LongSupplier;
 

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 
 /**
  * The leader's view of a member of a consumer at one moment, for monitoring. Times are nanoseconds of the log's clock.

@@ -1,12 +1,10 @@
 package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.command.ConsumerProgress;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.delivery.pending.PendingIndex;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
-import io.stanchion.raftsm.delivery.pending.RangeLimits;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.List;
@@ -86,7 +84,7 @@ public final class OnDemandMember {
         return consumer.channel().id;
     }
 
-    public Owner owner() {
+    public BudgetOwner owner() {
         return consumer.state.owner();
     }
 

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
 import io.stanchion.raftsm.budget.PendingCharge;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

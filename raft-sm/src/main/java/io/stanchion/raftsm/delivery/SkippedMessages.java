@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.Map;
 
 /** Tells the {@link Dispatchers} about sequences that subscribers never get, and so never acknowledge. Owned by the leader's thread, as they are. */

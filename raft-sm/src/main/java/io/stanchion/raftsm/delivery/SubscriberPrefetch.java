@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
 import io.stanchion.raftsm.delivery.Delivery.Prefetch;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.effect;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;

@@ -6,9 +6,9 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.ImportedProto;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.ChannelRecord;
-import io.stanchion.raftsm.budget.Charge;
+import io.stanchion.raftsm.budget.BudgetCharge;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.effect.Effect.LimitsReached;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
@@ -20,9 +20,6 @@ import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
 import io.stanchion.raftsm.model.row.StoredRow;
-import io.stanchion.raftsm.model.stream.ChannelStream;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.model.stream.Work;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -38,7 +35,7 @@ public final class Channel extends StoredRow {
     private final String name;
     private final long incarnation;
     private final ChannelMessages messages;
-    private final Charge charge;
+    private final BudgetCharge charge;
     private final TreeSet<Consumer> consumers = new TreeSet<>(Consumer.ORDER);
 
     /** Durables and queue groups only; other consumers have no name. */
@@ -80,7 +77,7 @@ public final class Channel extends StoredRow {
             StoreTotals storeTotals,
             long id,
             String name,
-            Owner creator,
+            BudgetOwner creator,
             long incarnation) {
         super(changeLog);
         this.id = id;
@@ -144,7 +141,7 @@ public final class Channel extends StoredRow {
     }
 
     /** Who has created this channel, and is charged for its memory. */
-    public Owner owner() {
+    public BudgetOwner owner() {
         return charge.owner();
     }
 
@@ -375,7 +372,7 @@ public final class Channel extends StoredRow {
         Stream viewed = isView() ? source.stream : null;
         return viewed == null
                 ? messages.firstOfNewest(1)
-                : viewed.content().lastOf(SubjectFilter.literal(subject()), Work.unlimited());
+                : viewed.content().lastOf(SubjectFilter.literal(subject()), WorkBudget.unlimited());
     }
 
     // Readers

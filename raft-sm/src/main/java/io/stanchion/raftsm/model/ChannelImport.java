@@ -4,11 +4,10 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.command.ImportedProto;
 import io.stanchion.proto.record.SubscriptionRecord;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect.ConsumerRestored;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +144,7 @@ public final class ChannelImport {
                 state.subscriptions().nextId(),
                 channel,
                 name,
-                Owner.of(channel.name(), member.getUser(), member.getSource()),
+                BudgetOwner.of(channel.name(), member.getUser(), member.getSource()),
                 sent,
                 sent);
         long memberId = restored.isQueueGroup() ? state.subscriptions().nextId() : restored.id();

@@ -24,14 +24,14 @@ public final class Channels {
     void add(Channel channel) {
         byId.put(channel.id(), channel);
         byName.put(channel.name(), channel);
-        byFoldedName.put(ChannelNames.fold(channel.name()), channel);
+        byFoldedName.put(ChannelNameFolding.fold(channel.name()), channel);
         counts.merge(QualifiedName.of(channel.name()).account(), 1, Integer::sum);
     }
 
     void remove(Channel channel) {
         byId.remove(channel.id());
         byName.remove(channel.name());
-        byFoldedName.remove(ChannelNames.fold(channel.name()));
+        byFoldedName.remove(ChannelNameFolding.fold(channel.name()));
         counts.merge(QualifiedName.of(channel.name()).account(), -1, Integer::sum);
     }
 
@@ -70,7 +70,7 @@ public final class Channels {
         } else if (byName.containsKey(name)) {
             return null;
         }
-        Channel clashing = byFoldedName.get(ChannelNames.fold(name));
+        Channel clashing = byFoldedName.get(ChannelNameFolding.fold(name));
         QualifiedName wanted = QualifiedName.of(name);
         if (clashing != null) {
             String present = QualifiedName.of(clashing.name()).name();

@@ -4,11 +4,10 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.stan.ConnectRequest;
-import io.stanchion.raftsm.budget.Charge;
+import io.stanchion.raftsm.budget.BudgetCharge;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.effect.Effect.SessionOpened;
-import io.stanchion.raftsm.model.producer.PublishFence;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.StoredRow;
@@ -28,8 +27,8 @@ public final class ClientSession extends StoredRow {
     private final int pingMaxOut;
     private final long source;
     private final boolean isBehindLink;
-    private final Charge charge;
-    private final Charge reserveCharge;
+    private final BudgetCharge charge;
+    private final BudgetCharge reserveCharge;
     private final TreeMap<Long, Subscription> subscriptions = new TreeMap<>();
 
     private PublishFence fence;
@@ -60,8 +59,8 @@ public final class ClientSession extends StoredRow {
         reserveCharge.set(charge.bytes());
     }
 
-    public static Owner ownerOf(SessionRecord session) {
-        return Owner.of(session.getClientId(), session.getUser(), session.getSource());
+    public static BudgetOwner ownerOf(SessionRecord session) {
+        return BudgetOwner.of(session.getClientId(), session.getUser(), session.getSource());
     }
 
     /** In bytes of memory. */
@@ -80,8 +79,8 @@ public final class ClientSession extends StoredRow {
     }
 
     /** Who is charged for what this client creates in a channel. */
-    public Owner ownerIn(String channel) {
-        return Owner.of(channel, user(), source);
+    public BudgetOwner ownerIn(String channel) {
+        return BudgetOwner.of(channel, user(), source);
     }
 
     @Override

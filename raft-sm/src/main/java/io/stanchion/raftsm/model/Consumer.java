@@ -8,18 +8,17 @@ import io.stanchion.proto.record.FormerInboxRecord;
 import io.stanchion.proto.record.QueueGroupRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
-import io.stanchion.raftsm.budget.Charge;
+import io.stanchion.raftsm.budget.BudgetCharge;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.PendingCharge;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.RangeCodec;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import io.stanchion.raftsm.delivery.pending.UnreportedChanges;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.RangeCodec;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.UnreportedChanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.FormerInbox;
-import io.stanchion.raftsm.model.consumer.JetStreamMember;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.RowKeys;
@@ -60,7 +59,7 @@ public final class Consumer extends StoredRow {
 
     private final List<Subscription> members = new ArrayList<>(1);
 
-    private final Charge charge;
+    private final BudgetCharge charge;
     private final PendingCharge pendingCharge;
     private long lastSent;
     private long reservedSequence;
@@ -81,7 +80,7 @@ public final class Consumer extends StoredRow {
             long id,
             Channel channel,
             ConsumerName name,
-            Owner owner,
+            BudgetOwner owner,
             long lastSent,
             long reservedSequence) {
         super(changeLog);
@@ -181,11 +180,11 @@ public final class Consumer extends StoredRow {
     // Memory
 
     /** Who has created it, or resumed it last. */
-    public Owner owner() {
+    public BudgetOwner owner() {
         return charge.owner();
     }
 
-    public void transfer(Owner owner) {
+    public void transfer(BudgetOwner owner) {
         charge.transfer(owner);
         pendingCharge.transfer(owner);
         changed();

@@ -1,9 +1,6 @@
 package io.stanchion.raftsm.model;
 
 import io.stanchion.raftsm.effect.Effect.ConsumerMoved;
-import io.stanchion.raftsm.model.consumer.JetStreamMember;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
-import io.stanchion.raftsm.model.consumer.SharedDurables;
 import java.util.List;
 
 /**

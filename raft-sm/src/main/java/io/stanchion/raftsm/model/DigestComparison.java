@@ -4,7 +4,6 @@ import io.stanchion.raftsm.model.ReplicaEvent.DigestReported;
 import io.stanchion.raftsm.model.ReplicaEvent.DigestTaken;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Digest;
-import io.stanchion.raftsm.model.stream.Streams;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,7 +4,6 @@ import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.MemberChanged;
 import io.stanchion.raftsm.effect.Effect.MemberLeft;
 import io.stanchion.raftsm.effect.Effect.MessagesChanged;
-import io.stanchion.raftsm.model.stream.ChannelStream;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,6 @@
 package io.stanchion.raftsm.model;
 
 import io.stanchion.raftsm.effect.Effect.ArmIdleTimer;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 
 /**
  * Schedules the leader's checks of whether an unused channel must be deleted, see {@code max_inactivity}. A channel is

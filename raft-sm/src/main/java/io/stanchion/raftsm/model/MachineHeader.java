@@ -4,12 +4,10 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.producer.LinkAssignments;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.StoredRow;
 import io.stanchion.raftsm.model.version.FeatureLevel;
-import io.stanchion.raftsm.model.version.LogOrigin;
 import io.stanchion.raftsm.model.version.NewerVersionException;
 
 /** The scalar part of the replicated state: clock, ID counters and settings. */

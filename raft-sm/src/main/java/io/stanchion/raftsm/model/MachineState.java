@@ -8,19 +8,16 @@ import io.stanchion.proto.record.GatewayRecord;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.effect.Effect.ChannelCreated;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
 import io.stanchion.raftsm.effect.Effect.SessionClosed;
-import io.stanchion.raftsm.model.bridge.Bridge;
-import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.producer.LinkAssignments;
-import io.stanchion.raftsm.model.producer.ProducerState;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Digest;
@@ -28,9 +25,6 @@ import io.stanchion.raftsm.model.row.LargeMessages;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
 import io.stanchion.raftsm.model.row.StoredRow;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.model.stream.Streams;
-import io.stanchion.raftsm.model.version.LogOrigin;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -358,22 +352,22 @@ public final class MachineState {
      *
      * @param creator who is charged if the channel is new
      */
-    public @Nullable Refusal channelRefusal(String name, Owner creator) {
+    public @Nullable Refusal channelRefusal(String name, BudgetOwner creator) {
         Refusal refusal = channels.refusal(name, header.settings);
-        refusal = refusal != null ? refusal : new Bridge(this).refusal(name);
+        refusal = refusal != null ? refusal : new ProtocolBridge(this).refusal(name);
         return refusal != null || channels.byName(name) != null
                 ? refusal
                 : budget().refusal(creator, MemoryCost.ofChannel(name, creator.user()));
     }
 
     /** As {@link #channelRefusal}, for an import or a dead letter, which a view cannot take. */
-    public @Nullable Refusal refusalToStore(String name, Owner creator) {
+    public @Nullable Refusal refusalToStore(String name, BudgetOwner creator) {
         Refusal refusal = channelRefusal(name, creator);
-        return refusal != null ? refusal : new Bridge(this).refusalToStore(name);
+        return refusal != null ? refusal : new ProtocolBridge(this).refusalToStore(name);
     }
 
     /** Finds or creates a channel that is not refused. */
-    public Channel openChannel(String name, Owner creator, long logIndex, EffectCollector out) {
+    public Channel openChannel(String name, BudgetOwner creator, long logIndex, EffectCollector out) {
         Channel known = channels.byName(name);
         if (known != null) {
             return known;
@@ -383,7 +377,7 @@ public final class MachineState {
         created.touch(out.activeNanos());
         channels.add(created);
         out.add(new ChannelCreated(name));
-        new Bridge(this).onCreated(created, out);
+        new ProtocolBridge(this).onCreated(created, out);
         inactivityTimers.arm(created, out);
         return created;
     }
@@ -403,7 +397,7 @@ public final class MachineState {
 
     /** Deletes a channel with its messages and subscriptions. */
     public void deleteChannel(Channel channel, EffectCollector out) {
-        new Bridge(this).hide(channel, out);
+        new ProtocolBridge(this).hide(channel, out);
         delete(channel);
         channels.remove(channel);
         out.add(new ChannelDeleted(channel.name(), channel.id()));

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.stan.ConnectRequest;
-import io.stanchion.raftsm.model.view.EndedSessions;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;

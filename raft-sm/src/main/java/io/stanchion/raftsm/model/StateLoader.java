@@ -12,17 +12,15 @@ import io.stanchion.proto.record.QueueGroupRecord;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
-import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.ChunkedData;
 import io.stanchion.raftsm.model.row.CorruptRowException;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoredRow;
-import io.stanchion.raftsm.model.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +116,7 @@ final class StateLoader {
             state.streams().restore(id, stored);
             return;
         }
-        Owner creator = Owner.of(stored.getName(), stored.getUser(), stored.getSource());
+        BudgetOwner creator = BudgetOwner.of(stored.getName(), stored.getUser(), stored.getSource());
         Channel channel = new Channel(
                 state.changeLog(),
                 state.runs(),
@@ -183,7 +181,7 @@ final class StateLoader {
     private Consumer restoreConsumer(
             long id, ConsumerName name, String user, long source, long lastSent, long reservedSequence) {
         Channel channel = existing(channelOf.get(id), "channel of", id);
-        Owner owner = Owner.of(channel.name(), user, source);
+        BudgetOwner owner = BudgetOwner.of(channel.name(), user, source);
         Consumer consumer = new Consumer(state.changeLog(), id, channel, name, owner, lastSent, reservedSequence);
         channel.add(consumer);
         state.subscriptions().put(consumer);

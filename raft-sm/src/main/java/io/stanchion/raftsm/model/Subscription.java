@@ -5,10 +5,10 @@ import io.stanchion.proto.Recipient;
 import io.stanchion.proto.record.PendingBlockRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
-import io.stanchion.raftsm.budget.Charge;
+import io.stanchion.raftsm.budget.BudgetCharge;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import io.stanchion.raftsm.model.row.Changes;
@@ -32,7 +32,7 @@ public final class Subscription extends StoredRow {
     private final Consumer consumer;
     private final PendingRows pendingRows;
     private final PendingMessages pending;
-    private final Charge charge;
+    private final BudgetCharge charge;
 
     private @Nullable ClientSession session;
     private String clientId = "";
@@ -136,7 +136,7 @@ public final class Subscription extends StoredRow {
         return charge.bytes();
     }
 
-    private void chargeTo(Owner owner) {
+    private void chargeTo(BudgetOwner owner) {
         charge.transfer(owner);
         charge.set(MemoryCost.ofSubscription(clientId, options.inbox(), options.ackInbox(), owner.user()));
     }
@@ -249,7 +249,7 @@ public final class Subscription extends StoredRow {
         clientId = stored.getClientId();
         options = new SubscriptionOptions(
                 stored.getInbox(), stored.getAckInbox(), stored.getMaxInFlight(), stored.getAckWaitSecs());
-        chargeTo(Owner.of(channel().name(), stored.getUser(), stored.getSource()));
+        chargeTo(BudgetOwner.of(channel().name(), stored.getUser(), stored.getSource()));
         started = stored.getStarted();
         heartbeatFailed = stored.getHeartbeatFailed();
         pendingRows.restore(stored.getPendingList(), blocks);

@@ -1,11 +1,9 @@
 package io.stanchion.raftsm.model;
 
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.delivery.pending.DeliveryReservation;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.state.DeliveryReservation;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.model.consumer.JetStreamMember;
-import io.stanchion.raftsm.model.consumer.JetStreamMembers;
 import io.stanchion.raftsm.model.row.ChangeLog;
 import java.util.Collection;
 import java.util.List;
@@ -68,7 +66,7 @@ public final class Subscriptions {
     public Consumer newConsumer(
             Channel channel,
             ConsumerName name,
-            Owner owner,
+            BudgetOwner owner,
             StartPosition start,
             int maxInFlight,
             EffectCollector out) {
@@ -82,7 +80,7 @@ public final class Subscriptions {
     }
 
     /** Adds a consumer that only JetStream knows. It is not among the consumers of its channel, and its JetStream member has its row. */
-    public Consumer newConsumerWithoutSubscriptions(long id, Channel channel, Owner owner, long lastSent) {
+    public Consumer newConsumerWithoutSubscriptions(long id, Channel channel, BudgetOwner owner, long lastSent) {
         Consumer created = new Consumer(changeLog, id, channel, ConsumerName.NONE, owner, lastSent, lastSent);
         put(created);
         return created;

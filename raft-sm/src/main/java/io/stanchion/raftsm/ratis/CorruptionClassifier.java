@@ -2,7 +2,7 @@ package io.stanchion.raftsm.ratis;
 
 import io.stanchion.raftsm.store.CorruptStoreException;
 import io.stanchion.raftsm.store.Store;
-import io.stanchion.raftsm.store.codec.CorruptMessageException;
+import io.stanchion.raftsm.store.CorruptMessageException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.command.batch.BatchApplier;
+import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;

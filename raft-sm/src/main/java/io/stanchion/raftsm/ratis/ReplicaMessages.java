@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.ratis;
 
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.MessageReader;
 import java.util.function.Supplier;
 
 /** Reads the messages of the database that is open at the time of each call. An installed checkpoint replaces the database. */

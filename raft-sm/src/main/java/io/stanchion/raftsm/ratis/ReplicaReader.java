@@ -5,7 +5,7 @@ import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.producer.LinkAssignment;
+import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.raftsm.model.view.ReplicaView;

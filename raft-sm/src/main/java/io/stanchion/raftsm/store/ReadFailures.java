@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.store;
 
-import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.rocksdb.RocksDBException;

@@ -2,10 +2,6 @@ package io.stanchion.raftsm.store;
 
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
-import io.stanchion.raftsm.store.codec.RunReference;
-import io.stanchion.raftsm.store.codec.RunValue;
-import io.stanchion.raftsm.store.codec.StorageCodec;
-import io.stanchion.raftsm.store.codec.TableKeys;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -93,7 +89,7 @@ final class RunCursor implements AutoCloseable {
     /**
      * Reads the whole run. Returns null if its blob is missing, as it is if the run was trimmed after this cursor was opened.
      *
-     * @throws io.stanchion.raftsm.store.codec.CorruptMessageException if it is corrupt
+     * @throws io.stanchion.raftsm.store.CorruptMessageException if it is corrupt
      */
     @Nullable
     PutRun read() {

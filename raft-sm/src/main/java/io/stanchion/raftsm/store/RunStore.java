@@ -2,14 +2,11 @@ package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeRecord;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.Changes.Trim;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
-import io.stanchion.raftsm.store.codec.CorruptMessageException;
-import io.stanchion.raftsm.store.codec.MessageReader;
-import io.stanchion.raftsm.store.codec.RunValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

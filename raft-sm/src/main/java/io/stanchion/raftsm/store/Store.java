@@ -8,8 +8,7 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.CorruptRowException;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.store.stream.StreamReader;
+import io.stanchion.raftsm.model.Stream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -297,7 +296,7 @@ public final class Store implements AutoCloseable {
     /**
      * Reads the whole database from disk to detect corruption. Called by any thread.
      *
-     * @throws io.stanchion.raftsm.store.codec.CorruptMessageException if data is corrupt
+     * @throws io.stanchion.raftsm.store.CorruptMessageException if data is corrupt
      * @throws java.io.UncheckedIOException if a read failed for a reason that may be transient
      */
     public void scrub(Throttle throttle) throws InterruptedException {

@@ -1,7 +1,5 @@
 package io.stanchion.raftsm.store;
 
-import io.stanchion.raftsm.store.codec.RunReference;
-import io.stanchion.raftsm.store.codec.TableKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -33,7 +31,7 @@ final class StoreScrubber {
     }
 
     /**
-     * @throws io.stanchion.raftsm.store.codec.CorruptMessageException if a block or a run is corrupt
+     * @throws io.stanchion.raftsm.store.CorruptMessageException if a block or a run is corrupt
      * @throws java.io.UncheckedIOException if a read failed for a reason that may be transient
      */
     void run() throws InterruptedException {

@@ -2,7 +2,6 @@ package io.stanchion.raftsm.store;
 
 import io.stanchion.raftsm.model.row.Changes.Trim;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
-import io.stanchion.raftsm.store.codec.TableKeys;
 import java.util.HashMap;
 import java.util.Map;
 import org.rocksdb.RocksDBException;

@@ -10,7 +10,6 @@ import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.budget.MemoryStatus;
-import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.model.EndReason;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StartPosition;
@@ -208,9 +207,9 @@ final class MemoryBudgetTest {
     }
 
     private String publish(String clientId, String channel) {
-        Append append = new Append(
+        ChannelAppend append = new ChannelAppend(
                 channel,
-                List.of(new Append.Publisher(ByteString.EMPTY, clientId, 1)),
+                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, clientId, 1)),
                 ByteString.copyFrom(new byte[1]));
         return append.apply(new ApplyContext(1, 1, 0), state).reply().getAppend().getRefusedList().stream()
                 .map(refused -> StanErrors.of(refused.getRefusal()))

@@ -8,7 +8,6 @@ import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.model.MachineState;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.command.apply.ApplyContext;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.version.NewerVersionException;

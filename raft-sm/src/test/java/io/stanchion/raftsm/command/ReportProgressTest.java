@@ -8,11 +8,9 @@ import io.stanchion.proto.command.MemberProgress;
 import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.command.apply.Outcome;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.RangeCodec;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.RangeCodec;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.ConsumerName;
@@ -52,9 +50,9 @@ final class ReportProgressTest {
         apply(new StartDelivery(2, ""));
         apply(new StartDelivery(3, ""));
         ByteString record = ByteString.copyFromUtf8("\u0001x");
-        apply(new Append(
+        apply(new ChannelAppend(
                 "orders",
-                List.of(new Append.Publisher(ByteString.EMPTY, "me", 4)),
+                List.of(new ChannelAppend.Publisher(ByteString.EMPTY, "me", 4)),
                 record.concat(record).concat(record).concat(record)));
     }
 

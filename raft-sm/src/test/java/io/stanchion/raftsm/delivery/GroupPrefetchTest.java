@@ -3,8 +3,8 @@ package io.stanchion.raftsm.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.command.ConsumerProgress;
-import io.stanchion.raftsm.delivery.pending.RangeCodec;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.RangeCodec;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot.MemberSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;

@@ -3,7 +3,7 @@ package io.stanchion.raftsm.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.command.ReportProgressProto;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import java.util.ArrayList;

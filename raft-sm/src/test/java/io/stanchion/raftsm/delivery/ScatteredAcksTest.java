@@ -7,7 +7,7 @@ import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.command.Ack;
-import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.CloseSubscription;
 import io.stanchion.raftsm.command.Command;
@@ -15,9 +15,9 @@ import io.stanchion.raftsm.command.OpenSession;
 import io.stanchion.raftsm.command.ReportProgress;
 import io.stanchion.raftsm.command.StartDelivery;
 import io.stanchion.raftsm.command.Subscribe;
-import io.stanchion.raftsm.command.apply.ApplyContext;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.command.ApplyContext;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.Span;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.EndReason;
 import io.stanchion.raftsm.model.MachineState;
@@ -331,8 +331,8 @@ final class ScatteredAcksTest {
     private void append(int count) {
         unacknowledged.set(published + 1, published + count + 1);
         published += count;
-        Append.Publisher publisher = new Append.Publisher(ByteString.EMPTY, "me", count);
-        apply(new Append("orders", List.of(publisher), ByteString.copyFrom(new byte[count])));
+        ChannelAppend.Publisher publisher = new ChannelAppend.Publisher(ByteString.EMPTY, "me", count);
+        apply(new ChannelAppend("orders", List.of(publisher), ByteString.copyFrom(new byte[count])));
     }
 
     /** Returns when all messages are delivered. */

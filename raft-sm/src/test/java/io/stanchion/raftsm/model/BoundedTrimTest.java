@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
@@ -61,7 +61,7 @@ class BoundedTrimTest {
     }
 
     private Channel filled(String name, int runs) {
-        Channel channel = state.openChannel(name, Owner.adminOf(name), 1, effectCollector());
+        Channel channel = state.openChannel(name, BudgetOwner.adminOf(name), 1, effectCollector());
         for (int i = 0; i < runs; i++) {
             long now = state.advanceClock(1, Math.max(state.clockNanos(), (long) RUNS - runs + i + 1));
             channel.append(1, RECORD, state.effectCollector(1, now));

@@ -10,7 +10,7 @@ import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.CorruptRowException;
 import io.stanchion.raftsm.model.row.RowKeys;

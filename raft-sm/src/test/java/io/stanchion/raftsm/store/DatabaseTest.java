@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.model.index.IndexKey;
-import io.stanchion.raftsm.store.codec.CorruptMessageException;
+import io.stanchion.raftsm.model.row.IndexKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -18,7 +18,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.command.batch.BatchApplier;
+import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.row.ChunkedData;
 import io.stanchion.raftsm.model.row.Digest;
 import java.io.IOException;

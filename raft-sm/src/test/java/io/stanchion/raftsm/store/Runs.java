@@ -3,7 +3,6 @@ package io.stanchion.raftsm.store;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
-import io.stanchion.raftsm.store.codec.MessageReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.SpaceReclaimer.Usage;
-import io.stanchion.raftsm.store.codec.TableKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

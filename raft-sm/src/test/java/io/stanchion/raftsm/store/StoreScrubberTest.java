@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
-import io.stanchion.raftsm.store.codec.CorruptMessageException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.Digest;
-import io.stanchion.raftsm.model.stream.Stream;
+import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;

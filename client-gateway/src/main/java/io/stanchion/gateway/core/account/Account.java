@@ -4,9 +4,9 @@ import io.stanchion.gateway.core.ImportProbation;
 import io.stanchion.gateway.core.Interest;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.forwarding.Hop;
-import io.stanchion.gateway.core.forwarding.LinkPeer;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.core.router.LinkPeer;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
@@ -216,8 +216,8 @@ public final class Account {
     }
 
     /** The reply subjects that are kept for the imports and links of an account together count as one user. */
-    private Charge newCharge() {
-        return new Charge(evictableMemory, ClientMemory.Owner.of(name, "", 0));
+    private MemoryCharge newCharge() {
+        return new MemoryCharge(evictableMemory, ClientMemory.Owner.of(name, "", 0));
     }
 
     /** Called with the lock of {@link Accounts}. */

@@ -2,7 +2,7 @@ package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.ImportingSender;
 import io.stanchion.gateway.core.Interest;
-import io.stanchion.gateway.core.LinkSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrder;
@@ -11,7 +11,7 @@ import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
@@ -85,7 +85,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
             String importerName,
             Router importer,
             Router exporter,
-            Supplier<Charge> newCharge,
+            Supplier<MemoryCharge> newCharge,
             LongSupplier nanoTime) {
         this.importerName = importerName;
         this.importer = importer;
@@ -108,7 +108,7 @@ final class ImportedService implements Subscriber, AutoCloseable {
         if (sender == null || importer.streaming().isRequest(request.subject())) {
             return false;
         }
-        if (sender instanceof LinkSender link && link.mayBeReplaced()) {
+        if (sender instanceof LinkAsSender link && link.mayBeReplaced()) {
             return false;
         }
         ImportPath before = ImportPath.of(request);

@@ -7,8 +7,8 @@ import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Sender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.forwarding.JetStreamDelivery;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.JetStreamDelivery;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ChargedMap;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
@@ -51,7 +51,7 @@ final class ReplyPaths implements AutoCloseable {
 
     private record Path(Subject reply, long untilNanos) {}
 
-    ReplyPaths(Router there, Router here, Import.Responses rules, Supplier<Charge> newCharge, LongSupplier nanoTime) {
+    ReplyPaths(Router there, Router here, Import.Responses rules, Supplier<MemoryCharge> newCharge, LongSupplier nanoTime) {
         this(
                 there,
                 here,
@@ -65,7 +65,7 @@ final class ReplyPaths implements AutoCloseable {
             Router there,
             Router here,
             Import.Responses rules,
-            Charge charge,
+            MemoryCharge charge,
             LongSupplier nanoTime,
             @Nullable ReplyPaths opposite) {
         open.reset(charge);

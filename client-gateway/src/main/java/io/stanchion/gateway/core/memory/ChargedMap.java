@@ -22,7 +22,7 @@ public final class ChargedMap<V> {
     private final Map<Subject, V> entries = new ShrinkingMap<>();
     private final int sizeMax;
     private final ToIntFunction<V> valueBytes;
-    private @Nullable Charge charge;
+    private @Nullable MemoryCharge charge;
     private long usedBytes;
 
     /**
@@ -41,7 +41,7 @@ public final class ChargedMap<V> {
      *
      * @param changed null limits the map to {@link #FREE_BYTES}
      */
-    public void reset(@Nullable Charge changed) {
+    public void reset(@Nullable MemoryCharge changed) {
         clear();
         charge = changed;
     }

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.forwarding.Origin;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 

@@ -1,8 +1,6 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.LinkInterest;
-import io.stanchion.gateway.core.forwarding.LinkInterests;
 import io.stanchion.proto.Recipient;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.NextHop;
 import java.util.Arrays;
 import java.util.List;
 

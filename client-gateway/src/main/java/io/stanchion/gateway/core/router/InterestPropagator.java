@@ -1,9 +1,6 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.ForwardingTable;
-import io.stanchion.gateway.core.forwarding.Hop;
-import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

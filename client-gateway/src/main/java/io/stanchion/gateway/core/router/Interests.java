@@ -1,10 +1,6 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.LinkInterest;
-import io.stanchion.gateway.core.forwarding.LinkInterests;
-import io.stanchion.gateway.core.forwarding.LinkWeights;
-import io.stanchion.gateway.core.forwarding.NextHop;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.LinkInterests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,16 +2,6 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.ForwardingTable;
-import io.stanchion.gateway.core.forwarding.Hop;
-import io.stanchion.gateway.core.forwarding.InterestFilter;
-import io.stanchion.gateway.core.forwarding.LinkInterest;
-import io.stanchion.gateway.core.forwarding.LinkInterestListener;
-import io.stanchion.gateway.core.forwarding.LinkWeights;
-import io.stanchion.gateway.core.forwarding.LoopMarker;
-import io.stanchion.gateway.core.forwarding.Origin;
-import io.stanchion.gateway.core.forwarding.ReplyPrefix;
-import io.stanchion.gateway.core.forwarding.ServiceMode;
 import io.stanchion.gateway.core.router.Interests.Members;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.Origin;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

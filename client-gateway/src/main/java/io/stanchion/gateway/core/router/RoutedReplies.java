@@ -2,13 +2,7 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.ForwardingTable;
-import io.stanchion.gateway.core.forwarding.Hop;
-import io.stanchion.gateway.core.forwarding.LinkInterest;
-import io.stanchion.gateway.core.forwarding.NextHop;
-import io.stanchion.gateway.core.forwarding.Origin;
-import io.stanchion.gateway.core.forwarding.ReplyPrefix;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ChargedMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +40,7 @@ final class RoutedReplies {
 
     private record Remembered(Subject routed, long sinceNanos) {}
 
-    RoutedReplies(InterestTable table, Charge charge, LongSupplier nanoTime) {
+    RoutedReplies(InterestTable table, MemoryCharge charge, LongSupplier nanoTime) {
         this.table = table;
         this.nanoTime = nanoTime;
         remembered.reset(charge);

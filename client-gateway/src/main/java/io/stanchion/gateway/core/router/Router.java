@@ -11,12 +11,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.flow.FanOutQueue;
-import io.stanchion.gateway.core.forwarding.LinkInterest;
-import io.stanchion.gateway.core.forwarding.NextHop;
-import io.stanchion.gateway.core.forwarding.Origin;
-import io.stanchion.gateway.core.forwarding.ReplyPrefix;
-import io.stanchion.gateway.core.forwarding.ServiceMode;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
@@ -67,7 +62,7 @@ public final class Router implements MessageBus {
     public Router() {
         this(
                 bytes -> {},
-                new Charge(ClientMemory.forEvictableEntries(), ClientMemory.Owner.of("", "", 0)),
+                new MemoryCharge(ClientMemory.forEvictableEntries(), ClientMemory.Owner.of("", "", 0)),
                 System::nanoTime);
     }
 
@@ -75,7 +70,7 @@ public final class Router implements MessageBus {
      * @param onPeerBytes called with the change in the memory that the interest of peers uses
      * @param replyMemory for the prefixes of routed replies
      */
-    public Router(LongConsumer onPeerBytes, Charge replyMemory, LongSupplier nanoTime) {
+    public Router(LongConsumer onPeerBytes, MemoryCharge replyMemory, LongSupplier nanoTime) {
         this.table = new InterestTable(onPeerBytes);
         this.replies = new RoutedReplies(table, replyMemory, nanoTime);
         this.nanoTime = nanoTime;

@@ -4,12 +4,12 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountRules;
-import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.core.memory.ClientMemory;
-import io.stanchion.gateway.link.Dialect;
+import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.serving.ServedLink;
+import io.stanchion.gateway.link.ServedLink;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A spoke that ignores the lists in that INFO loses its link. What only the real permissions forbid is dropped, because the spoke could
  * not know.
  */
-final class AcceptedLeaf implements Dialect {
+final class AcceptedLeaf implements LinkDialect {
     private static final String TOO_MANY_LINKS = "maximum account active connections exceeded";
     private static final String DUPLICATE = "Duplicate Remote LeafNode Connection";
 

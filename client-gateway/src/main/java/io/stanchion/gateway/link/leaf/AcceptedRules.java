@@ -1,14 +1,14 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.connection.access.ClientAuthorizer;
+import io.stanchion.gateway.connection.ClientAuthorizer;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.forwarding.LoopMarker;
-import io.stanchion.gateway.core.forwarding.ReplyPrefix;
+import io.stanchion.gateway.core.router.LoopMarker;
+import io.stanchion.gateway.core.router.ReplyPrefix;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.proto.Login;

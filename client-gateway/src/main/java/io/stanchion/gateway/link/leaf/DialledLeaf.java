@@ -4,12 +4,12 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.forwarding.Hop;
+import io.stanchion.gateway.core.router.Hop;
 import io.stanchion.gateway.core.memory.ClientMemory;
-import io.stanchion.gateway.link.Dialect;
+import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
-import io.stanchion.gateway.link.serving.ServedLink;
+import io.stanchion.gateway.link.ServedLink;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The hub would start compression if this node answered with an INFO, so it sends none.
  */
-final class DialledLeaf implements Dialect {
+final class DialledLeaf implements LinkDialect {
     private static final long MINIMUM_VERSION_DELAY_MILLIS = 5_000;
 
     /** Parsed permissions take at most this many times the heap of their JSON. */

@@ -1,12 +1,12 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.connection.access.StreamingPrivacy;
+import io.stanchion.gateway.connection.StreamingPrivacy;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.forwarding.ReplyPrefix;
+import io.stanchion.gateway.core.router.ReplyPrefix;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.proto.Login;
 import java.util.List;

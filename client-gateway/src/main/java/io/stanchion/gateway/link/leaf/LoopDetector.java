@@ -2,7 +2,7 @@ package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.LoopMarker;
+import io.stanchion.gateway.core.router.LoopMarker;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.LinkInterest;
+import io.stanchion.gateway.core.router.LinkInterest;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.wire.InterestLine;

@@ -13,11 +13,11 @@ import java.util.Set;
  *
  * @param port the bound port for routes
  */
-record Greeting(LinkContext context, RouteSettings settings, int port, boolean isLameDuck) {
+record Greeting(LinkContext context, LoadedRouteConfig settings, int port, boolean isLameDuck) {
     /** Interest has accounts, and INFO may come at any time. 3 would promise message tracing. */
     private static final int PROTOCOL_VERSION = 2;
 
-    Greeting with(RouteSettings changed) {
+    Greeting with(LoadedRouteConfig changed) {
         return new Greeting(context, changed, port, isLameDuck);
     }
 

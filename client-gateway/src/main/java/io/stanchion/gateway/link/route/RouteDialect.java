@@ -2,7 +2,7 @@ package io.stanchion.gateway.link.route;
 
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.link.Dialect;
+import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeFacts.Topic;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * CONNECT: such a dialler also opens a connection for its system account, and gives that one up without an INFO. Nothing confirms a login,
  * so other servers hear of the route only after the PONG.
  */
-final class RouteDialect implements Dialect {
+final class RouteDialect implements LinkDialect {
     /** What a route keeps of an INFO takes at most this many times the heap of its JSON. */
     private static final int INFO_FACTOR = 3;
 

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.link.route;
 
 import io.stanchion.gateway.link.DialSettings;
-import io.stanchion.gateway.link.Dialect;
+import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.Dialler;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
@@ -41,20 +41,20 @@ final class RouteDiallers {
     private final RateLimitedLog refusals = new RateLimitedLog(log::warn);
     private final LinkContext context;
     private final Predicate<String> hasRoute;
-    private final BiFunction<Link, Target, Dialect> dialects;
+    private final BiFunction<Link, Target, LinkDialect> dialects;
 
     /** By {@code host:port}. */
     private final Map<String, Target> targets = new ConcurrentHashMap<>();
 
-    private RouteSettings settings;
+    private LoadedRouteConfig settings;
     private boolean isOpen;
 
     /** @param hasRoute whether there is a route to the server with this ID */
     RouteDiallers(
             LinkContext context,
-            RouteSettings settings,
+            LoadedRouteConfig settings,
             Predicate<String> hasRoute,
-            BiFunction<Link, Target, Dialect> dialects) {
+            BiFunction<Link, Target, LinkDialect> dialects) {
         this.context = context;
         this.settings = settings;
         this.hasRoute = hasRoute;
@@ -69,7 +69,7 @@ final class RouteDiallers {
     }
 
     /** Closes the routes whose URL was removed or has another login. */
-    void reconfigure(RouteSettings changed) {
+    void reconfigure(LoadedRouteConfig changed) {
         context.execute(() -> {
             settings = changed;
             applySettings();

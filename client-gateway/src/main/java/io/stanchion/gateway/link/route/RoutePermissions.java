@@ -3,7 +3,7 @@ package io.stanchion.gateway.link.route;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.core.forwarding.ReplyPrefix;
+import io.stanchion.gateway.core.router.ReplyPrefix;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

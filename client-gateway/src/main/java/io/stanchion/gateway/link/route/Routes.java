@@ -1,6 +1,6 @@
 package io.stanchion.gateway.link.route;
 
-import io.stanchion.gateway.link.Dialect;
+import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkListener;
@@ -25,7 +25,7 @@ public final class Routes implements LinkService {
 
     /** @throws IOException if a certificate is unusable, or the port is in use */
     public Routes(LinkContext context, RouteConfig config) throws IOException {
-        RouteSettings settings = RouteSettings.load(config, context.limits().pingIntervalMillis());
+        LoadedRouteConfig settings = LoadedRouteConfig.load(config, context.limits().pingIntervalMillis());
         this.context = context;
         this.listener = context.reserve(LinkProtocol.ROUTE, config.host(), config.port());
         this.greeting = new Greeting(context, settings, listener.port(), false);
@@ -34,7 +34,7 @@ public final class Routes implements LinkService {
         listener.configure(settings.timeouts(), settings.tls());
     }
 
-    private Dialect newDialect(Link link, RouteDiallers.@Nullable Target target) {
+    private LinkDialect newDialect(Link link, RouteDiallers.@Nullable Target target) {
         return new RouteDialect(this, link, target);
     }
 
@@ -49,7 +49,7 @@ public final class Routes implements LinkService {
 
     /** Applies all settings but the address of the listener, and reads the certificates again. Nothing changes if that fails. */
     public void reconfigure(RouteConfig changed) throws IOException {
-        RouteSettings settings = RouteSettings.load(changed, context.limits().pingIntervalMillis());
+        LoadedRouteConfig settings = LoadedRouteConfig.load(changed, context.limits().pingIntervalMillis());
         synchronized (this) {
             greeting = greeting.with(settings);
         }

@@ -5,13 +5,13 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Registration;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.forwarding.Hop;
-import io.stanchion.gateway.link.Dialect;
+import io.stanchion.gateway.core.router.Hop;
+import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeFacts;
-import io.stanchion.gateway.link.serving.ServedLink;
+import io.stanchion.gateway.link.ServedLink;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.proto.Login;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * What both directions of a link to another cluster share: the checks of the other server's first INFO, and the accounts. Owned by the link's
  * event loop; any thread may read {@link #peer}.
  */
-abstract sealed class ClusterLink implements Dialect permits InboundLink, OutboundLink {
+abstract sealed class ClusterLink implements LinkDialect permits InboundLink, OutboundLink {
     private static final Subject JETSTREAM_API = Subject.of("$JS.API.");
 
     final Link link;

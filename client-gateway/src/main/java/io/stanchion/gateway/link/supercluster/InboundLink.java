@@ -115,7 +115,7 @@ final class InboundLink extends ClusterLink {
     }
 
     private void checkRights() {
-        LoadedConfig config = local.config();
+        LoadedSuperClusterConfig config = local.config();
         if (config.authenticator().renewed(Objects.requireNonNull(user)) == null) {
             link.failLogin(user.name());
         } else if (cluster.equals(config.name())) {

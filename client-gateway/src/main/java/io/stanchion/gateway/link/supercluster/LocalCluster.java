@@ -9,20 +9,20 @@ import java.util.List;
 final class LocalCluster {
     private final LinkContext context;
     private final int port;
-    private volatile LoadedConfig config;
+    private volatile LoadedSuperClusterConfig config;
 
     /** @param port the bound port */
-    LocalCluster(LinkContext context, LoadedConfig config, int port) {
+    LocalCluster(LinkContext context, LoadedSuperClusterConfig config, int port) {
         this.context = context;
         this.config = config;
         this.port = port;
     }
 
-    LoadedConfig config() {
+    LoadedSuperClusterConfig config() {
         return config;
     }
 
-    void reconfigure(LoadedConfig changed) {
+    void reconfigure(LoadedSuperClusterConfig changed) {
         config = changed;
     }
 
@@ -33,7 +33,7 @@ final class LocalCluster {
 
     /** {@code gateway_nrp} stands for replies with a prefix, and {@code gateway_iom} for interest-only mode. */
     LinkJson newInfo(List<String> addresses) {
-        LoadedConfig present = config;
+        LoadedSuperClusterConfig present = config;
         boolean hasTls = present.tls() != null;
         return context.newInfo()
                 .put("host", present.config().host())

@@ -3,7 +3,7 @@ package io.stanchion.gateway.link.supercluster;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.core.forwarding.ReplyPrefix;
+import io.stanchion.gateway.core.router.ReplyPrefix;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkBinding;
 import io.stanchion.gateway.link.LinkContext;

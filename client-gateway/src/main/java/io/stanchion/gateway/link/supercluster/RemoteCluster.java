@@ -53,7 +53,7 @@ final class RemoteCluster {
 
     /** The dialler's count of failures is of no use here: it restarts at a link whose login is then refused. */
     private long nextDelayMillis(int unused) {
-        LoadedConfig config = local.config();
+        LoadedSuperClusterConfig config = local.config();
         boolean isRequired = config.isConfigured(name) || !inbound.isEmpty() || !ofOtherNodes.isEmpty();
         long delayMillis =
                 redials.nextDelayMillis(config.config(), dialler.urls().size(), isRequired);

@@ -2,7 +2,7 @@ package io.stanchion.gateway.link.supercluster;
 
 import io.stanchion.gateway.core.Registration;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.ReplyPrefix;
+import io.stanchion.gateway.core.router.ReplyPrefix;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkListener;
 import io.stanchion.gateway.link.LinkService;
@@ -29,7 +29,7 @@ public final class SuperCluster implements LinkService {
      * @throws IOException with one line that names the setting
      */
     public SuperCluster(LinkContext context, SuperClusterConfig config) throws IOException {
-        LoadedConfig loaded = new LoadedConfig(config, context.limits().pingIntervalMillis());
+        LoadedSuperClusterConfig loaded = new LoadedSuperClusterConfig(config, context.limits().pingIntervalMillis());
         this.context = context;
         this.listener = context.reserve(LinkProtocol.SUPER_CLUSTER, config.host(), config.port());
         this.local = new LocalCluster(context, loaded, listener.port());
@@ -68,7 +68,7 @@ public final class SuperCluster implements LinkService {
      * @throws IOException if a certificate cannot be read; then nothing has changed
      */
     public synchronized void reconfigure(SuperClusterConfig config) throws IOException {
-        LoadedConfig loaded = new LoadedConfig(config, context.limits().pingIntervalMillis());
+        LoadedSuperClusterConfig loaded = new LoadedSuperClusterConfig(config, context.limits().pingIntervalMillis());
         local.reconfigure(loaded);
         listener.configure(loaded.timeouts(), loaded.tls());
         if (!registrations.isEmpty()) {
@@ -85,7 +85,7 @@ public final class SuperCluster implements LinkService {
 
     @Override
     public LinkServiceStatus status() {
-        LoadedConfig loaded = local.config();
+        LoadedSuperClusterConfig loaded = local.config();
         SuperClusterConfig config = loaded.config();
         return new LinkServiceStatus(
                 LinkProtocol.SUPER_CLUSTER,

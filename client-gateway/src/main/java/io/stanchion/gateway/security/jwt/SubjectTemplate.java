@@ -39,7 +39,7 @@ final class SubjectTemplate {
     private Subjects fill(Subjects subjects) throws JwtException {
         List<String> allow = fill(subjects.allow(), false);
         List<String> deny = fill(subjects.deny(), true);
-        for (String prefix : List.of("", ChannelEntries.CHANNEL, ChannelEntries.CLIENT_ID)) {
+        for (String prefix : List.of("", JwtChannelPermissions.CHANNEL, JwtChannelPermissions.CLIENT_ID)) {
             if (hasAny(prefix, subjects.allow()) && !hasAny(prefix, allow)) {
                 deny.add(prefix + ">");
             }

@@ -129,7 +129,7 @@ record UserPermissions(
         }
         int answersMax = responses == null ? 0 : responses.max();
         long answerMillis = responses == null ? 0 : responses.millis();
-        return ChannelEntries.split(
+        return JwtChannelPermissions.split(
                 new Permissions(publish.rules(false), subscribe.rules(true), answersMax, answerMillis));
     }
 

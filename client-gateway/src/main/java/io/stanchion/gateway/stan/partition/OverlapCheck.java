@@ -45,14 +45,14 @@ public final class OverlapCheck {
      * @param channels not empty
      * @param patienceMillis the longest wait for a server that subscribes to that publish and does not answer
      */
-    public CompletableFuture<Optional<Overlap>> claim(PatternSet channels, long patienceMillis) {
+    public CompletableFuture<Optional<Overlap>> claim(PartitionPatterns channels, long patienceMillis) {
         Claim claim = new Claim(channels, (int) (patienceMillis / ROUND_MILLIS));
         claim.nextRound();
         return claim.replies.result;
     }
 
     /** Checks channels that are served already. */
-    public CompletableFuture<Optional<Overlap>> announce(PatternSet channels) {
+    public CompletableFuture<Optional<Overlap>> announce(PartitionPatterns channels) {
         CheckReplies replies = new CheckReplies();
         ChannelsMessage.requests(serverId, channels, true, bus.payloadMaxBytes())
                 .forEach(replies::request);
@@ -111,7 +111,7 @@ public final class OverlapCheck {
     /** Used by one thread at a time. */
     private final class Claim {
         private final CheckReplies replies = new CheckReplies();
-        private final PatternSet channels;
+        private final PartitionPatterns channels;
         private final String probed;
         private final int roundsMax;
         private int rounds;
@@ -119,7 +119,7 @@ public final class OverlapCheck {
         /** A partition answers the list, too, and that answer names the server. So it gets some time. */
         private int roundsSincePublishAnswer;
 
-        Claim(PatternSet channels, int roundsMax) {
+        Claim(PartitionPatterns channels, int roundsMax) {
             this.channels = channels;
             this.probed = channels.patterns().get(0).toString();
             this.roundsMax = roundsMax;

@@ -25,13 +25,13 @@ public final class OverlapResponder {
     /** The channels of this server. Called on the executor. */
     public interface Channels {
         /** The channels that the server with this ID must not have. */
-        PatternSet defendedAgainst(String serverId);
+        PartitionPatterns defendedAgainst(String serverId);
 
         /** Whether {@link #onServed} wants to know the channels of this server. */
         boolean isFollowed(String serverId);
 
         /** A followed server has passed the check with these channels, and serves them. */
-        void onServed(PatternSet channels);
+        void onServed(PartitionPatterns channels);
     }
 
     private final MessageBus bus;
@@ -73,7 +73,7 @@ public final class OverlapResponder {
     private void answer(ChannelsMessage request, Subject reply) {
         List<Subject> patterns = request.patterns();
         if (request.isServed() && own.isFollowed(request.serverId())) {
-            own.onServed(PatternSet.of(patterns.stream()));
+            own.onServed(PartitionPatterns.of(patterns.stream()));
         }
         ByteString overlapping = patterns.stream()
                 .filter(own.defendedAgainst(request.serverId())::overlaps)

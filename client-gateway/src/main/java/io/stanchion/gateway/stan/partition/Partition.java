@@ -8,7 +8,7 @@ import io.stanchion.gateway.stan.ChannelOwner;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
-import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.gateway.stan.StanCounters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
@@ -27,7 +27,7 @@ public final class Partition {
     private final Lock lock = new ReentrantLock();
 
     // Changed under the lock
-    private volatile PatternSet channels = PatternSet.EMPTY;
+    private volatile PartitionPatterns channels = PartitionPatterns.EMPTY;
     private @Nullable ChannelRequests requests;
 
     /** @param isPersistent whether sessions survive a restart. If not, a client with an unknown session may have lost subscriptions here */
@@ -37,12 +37,12 @@ public final class Partition {
     }
 
     /** Empty at first. */
-    public PatternSet channels() {
+    public PartitionPatterns channels() {
         return channels;
     }
 
     /** Takes effect at once. Requests for the channels that stay are neither lost nor repeated. */
-    public void own(PatternSet changed) {
+    public void own(PartitionPatterns changed) {
         withLock(() -> {
             channels = changed;
             if (requests != null) {
@@ -127,8 +127,8 @@ public final class Partition {
         void subscribe() {
             List<String> ackInboxes = mapChannels(each -> subjects.ackInbox(withOneMoreToken(each)));
             ackInboxes.add(subjects.ackInbox("*"));
-            acks.change(PatternSet.of(ackInboxes));
-            publishes.change(PatternSet.of(mapChannels(each -> subjects.publishes() + "." + each)));
+            acks.change(PartitionPatterns.of(ackInboxes));
+            publishes.change(PartitionPatterns.of(mapChannels(each -> subjects.publishes() + "." + each)));
         }
 
         private List<String> mapChannels(UnaryOperator<String> toSubject) {

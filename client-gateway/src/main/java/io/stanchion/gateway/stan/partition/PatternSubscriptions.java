@@ -20,14 +20,14 @@ final class PatternSubscriptions implements Interest {
     private final MessageBus bus;
     private final Subscriber subscriber;
     private final Map<Subscription, Interest> interests = new LinkedHashMap<>();
-    private volatile PatternSet wanted = PatternSet.EMPTY;
+    private volatile PartitionPatterns wanted = PartitionPatterns.EMPTY;
 
     PatternSubscriptions(MessageBus bus, Subscriber subscriber) {
         this.bus = bus;
         this.subscriber = subscriber;
     }
 
-    void change(PatternSet subjects) {
+    void change(PartitionPatterns subjects) {
         wanted = subjects;
         for (Subscription subscription : List.copyOf(interests.keySet())) {
             if (!subjects.overlaps(subscription.pattern)) {
@@ -35,7 +35,7 @@ final class PatternSubscriptions implements Interest {
                 interests.remove(subscription).close();
             }
         }
-        PatternSet subscribed = PatternSet.of(interests.keySet().stream().map(each -> each.pattern));
+        PartitionPatterns subscribed = PartitionPatterns.of(interests.keySet().stream().map(each -> each.pattern));
         subjects.patterns().stream().filter(each -> !subscribed.covers(each)).forEach(this::subscribe);
     }
 
@@ -43,7 +43,7 @@ final class PatternSubscriptions implements Interest {
         List<Subscription> older = pattern.isLiteral()
                 ? List.of()
                 : interests.keySet().stream()
-                        .filter(each -> PatternSet.common(each.pattern, pattern) != null)
+                        .filter(each -> PartitionPatterns.common(each.pattern, pattern) != null)
                         .toList();
         Subscription subscription = new Subscription(pattern, older);
         interests.put(subscription, bus.subscribe(pattern, null, Scope.SERVICE, subscription::onMessage));
@@ -51,7 +51,7 @@ final class PatternSubscriptions implements Interest {
 
     @Override
     public void close() {
-        change(PatternSet.EMPTY);
+        change(PartitionPatterns.EMPTY);
     }
 
     private final class Subscription {

@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Requests;
 import io.stanchion.gateway.core.Requests.Outcome;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.SessionView;
 import io.stanchion.gateway.stan.StanContext;
@@ -71,7 +71,7 @@ final class SessionGate implements ReplicatedLog {
     }
 
     @Override
-    public void publish(Publication publication) {
+    public void publish(ChannelPublication publication) {
         if (!held.hasAny(publication.publisher()) && hasSession(publication)) {
             log.publish(publication);
         } else if (!held.tryAdd(publication.publisher(), new Publish(publication))) {
@@ -79,7 +79,7 @@ final class SessionGate implements ReplicatedLog {
         }
     }
 
-    private boolean hasSession(Publication publication) {
+    private boolean hasSession(ChannelPublication publication) {
         return publication.connId().isEmpty()
                 ? view.numberOf(publication.clientId()) != 0
                 : isRegistered(publication.connId());
@@ -174,10 +174,10 @@ final class SessionGate implements ReplicatedLog {
 
     /** Without a session it is released, too, and the state machine refuses it. */
     private final class Publish implements HeldRequests.Request {
-        private final Publication publication;
+        private final ChannelPublication publication;
         private final AtomicBoolean isHeld = new AtomicBoolean(true);
 
-        Publish(Publication publication) {
+        Publish(ChannelPublication publication) {
             this.publication = publication;
         }
 

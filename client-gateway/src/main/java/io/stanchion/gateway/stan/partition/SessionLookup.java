@@ -11,7 +11,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.stan.ChannelNames;
 import io.stanchion.gateway.stan.StanSubjects;
-import io.stanchion.gateway.stan.codec.RequestDecoder;
+import io.stanchion.gateway.stan.StanRequestDecoder;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.stan.ConnectRequest;
@@ -78,7 +78,7 @@ final class SessionLookup {
                 Unpooled.wrappedBuffer(question.toByteArray()),
                 timeoutMillis,
                 (outcome, reply) -> {
-                    ConnectRequest found = reply == null ? null : RequestDecoder.connect(reply);
+                    ConnectRequest found = reply == null ? null : StanRequestDecoder.connect(reply);
                     if (found != null) {
                         open(found);
                     }
@@ -108,7 +108,7 @@ final class SessionLookup {
     }
 
     private boolean onQuestion(Message message) {
-        ConnectRequest question = RequestDecoder.connect(message);
+        ConnectRequest question = StanRequestDecoder.connect(message);
         Subject reply = message.reply();
         if (question != null && reply != null) {
             find(question)

@@ -14,10 +14,10 @@ import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
 import io.stanchion.gateway.core.flow.Backpressure;
-import io.stanchion.gateway.core.flow.SendWindows;
+import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.core.flow.TaskQueue;
 import io.stanchion.gateway.core.flow.TimeShare;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
@@ -193,7 +193,7 @@ class ImportedServiceTest {
         return new Message(subject, reply, 0, Unpooled.EMPTY_BUFFER, null, FREE);
     }
 
-    private static Charge newCharge() {
-        return new Charge(ClientMemory.forEvictableEntries(), ClientMemory.Owner.of("SHOP", "", 0));
+    private static MemoryCharge newCharge() {
+        return new MemoryCharge(ClientMemory.forEvictableEntries(), ClientMemory.Owner.of("SHOP", "", 0));
     }
 }

@@ -6,7 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.core.router.Router;
 import java.util.ArrayList;
@@ -25,8 +25,8 @@ class ReplyPathsTest {
     private final ReplyPaths paths =
             new ReplyPaths(there, here, Import.Responses.DEFAULT, this::newCharge, () -> nanos);
 
-    private Charge newCharge() {
-        return new Charge(memory, ClientMemory.Owner.of("SHOP", "", 0));
+    private MemoryCharge newCharge() {
+        return new MemoryCharge(memory, ClientMemory.Owner.of("SHOP", "", 0));
     }
 
     private boolean answer(Subject crossing) {

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.core.flow;
 
+import io.stanchion.gateway.core.router.SendWindows;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;

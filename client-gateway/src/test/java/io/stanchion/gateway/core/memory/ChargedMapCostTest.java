@@ -19,7 +19,7 @@ class ChargedMapCostTest {
         int count = 40_000;
         long empty = UsedHeap.bytes();
         ChargedMap<Boolean> map = new ChargedMap<>(Integer.MAX_VALUE, value -> 0);
-        map.reset(new Charge(memory, ClientMemory.Owner.of("SHOP", "ann", 0)));
+        map.reset(new MemoryCharge(memory, ClientMemory.Owner.of("SHOP", "ann", 0)));
         for (int i = 0; i < count; i++) {
             map.put(key(i, length), true);
         }

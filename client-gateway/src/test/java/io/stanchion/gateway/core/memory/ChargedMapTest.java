@@ -12,7 +12,7 @@ class ChargedMapTest {
 
     private ChargedMap<Boolean> newMap(String user) {
         ChargedMap<Boolean> map = new ChargedMap<>(Integer.MAX_VALUE, value -> 0);
-        map.reset(new Charge(memory, ClientMemory.Owner.of("SHOP", user, 0)));
+        map.reset(new MemoryCharge(memory, ClientMemory.Owner.of("SHOP", user, 0)));
         return map;
     }
 

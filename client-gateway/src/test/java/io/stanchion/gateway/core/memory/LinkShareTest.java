@@ -30,11 +30,11 @@ class LinkShareTest {
     @Test
     void shouldGiveOneLinkFourFifthsAndLeaveTheRestToOthers() {
         long percent = HEAP_BYTES / ClientMemory.LINKS_PART / 100;
-        Charge large = new Charge(links, Owner.of("link 1", "", 1));
+        MemoryCharge large = new MemoryCharge(links, Owner.of("link 1", "", 1));
 
         assertThat(large.tryResize(79 * percent)).isTrue();
         assertThat(large.tryResize(81 * percent)).isFalse();
-        assertThat(new Charge(links, Owner.of("link 2", "", 2)).tryResize(8 * percent))
+        assertThat(new MemoryCharge(links, Owner.of("link 2", "", 2)).tryResize(8 * percent))
                 .isTrue();
     }
 }

@@ -14,7 +14,6 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.core.forwarding.Origin;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import java.nio.charset.StandardCharsets;

@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
-import io.stanchion.gateway.core.forwarding.ReplyPrefix;
+import io.stanchion.gateway.core.router.ReplyPrefix;
 import io.stanchion.gateway.link.NodeFacts.Topic;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.security.Password;

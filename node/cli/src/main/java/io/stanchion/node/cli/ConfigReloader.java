@@ -2,7 +2,6 @@ package io.stanchion.node.cli;
 
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.cli.process.EndpointFile;
-import io.stanchion.node.cli.process.ProcessFiles;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;

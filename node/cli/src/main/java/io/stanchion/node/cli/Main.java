@@ -2,11 +2,9 @@ package io.stanchion.node.cli;
 
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.cli.logging.LogSetup;
-import io.stanchion.node.cli.process.PathValidator;
-import io.stanchion.node.cli.process.SignalSender;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

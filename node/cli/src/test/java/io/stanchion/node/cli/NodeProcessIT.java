@@ -14,7 +14,7 @@ import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.Suite;

@@ -3,8 +3,8 @@ package io.stanchion.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import io.stanchion.node.cli.process.PathValidator;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.cli.PathValidator;
+import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;

@@ -3,8 +3,8 @@ package io.stanchion.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.stanchion.node.cli.process.PathValidator;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.cli.PathValidator;
+import io.stanchion.node.config.settings.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

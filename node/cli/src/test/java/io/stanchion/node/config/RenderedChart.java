@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
-import io.stanchion.node.cli.process.PathValidator;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.cli.PathValidator;
+import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.Documents;
 import io.stanchion.testkit.ExternalProgram;

@@ -5,7 +5,7 @@ import static io.stanchion.node.it.RawSubscription.sequences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.cli.command.CommandTree;
-import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stan.StartPosition;
@@ -85,7 +85,7 @@ class BridgeOperationsIT {
                 .isZero();
         pull("open:gaps.old:d").receives(1, 3, 4);
 
-        TestDatabase target = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        TestDatabase target = TestDatabase.create(SqlDialect.POSTGRES).createOldSchema();
         StringWriter out = new StringWriter();
         int status = CommandTree.create()
                 .setOut(new PrintWriter(out, true))

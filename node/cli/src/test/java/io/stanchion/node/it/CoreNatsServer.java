@@ -7,7 +7,7 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.StreamingConnection;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;

@@ -12,7 +12,7 @@ import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.ObjectStoreConfiguration;
 import io.stanchion.node.cli.command.CommandTree;
-import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
@@ -185,7 +185,7 @@ class JetStreamStorageIT {
 
     @Test
     void shouldSayThatAnExportLeavesStreamsOut() throws Exception {
-        TestDatabase target = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        TestDatabase target = TestDatabase.create(SqlDialect.POSTGRES).createOldSchema();
         try (TestCluster cluster = TestCluster.startWith(JetStreamServer.ENABLED, 1)) {
             String config = cluster.awaitLeader().file().toString();
             fill(cluster);

@@ -13,10 +13,10 @@ import io.nats.streaming.StreamingConnection;
 import io.stanchion.node.cli.Main;
 import io.stanchion.node.oldstore.StoredMessage;
 import io.stanchion.node.sql.DatabaseServer;
-import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
-import io.stanchion.node.sql.transfer.MessageCursor;
-import io.stanchion.node.sql.transfer.SqlReader;
+import io.stanchion.node.sql.MessageCursor;
+import io.stanchion.node.sql.SqlReader;
 import io.stanchion.raftsm.store.Directories;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.InSuite;
@@ -48,7 +48,7 @@ class SqlLargeMessagesIT {
 
     @ParameterizedTest
     @CsvSource({"POSTGRES, -cfsync=off, AES", "MYSQL, --max-allowed-packet=130M, CHACHA"})
-    void shouldStoreLoadExportImportAndMirrorThem(Dialect dialect, String option, String cipher) throws Exception {
+    void shouldStoreLoadExportImportAndMirrorThem(SqlDialect dialect, String option, String cipher) throws Exception {
         try (DatabaseServer databases = DatabaseServer.start(dialect, option)) {
             TestDatabase store = databases.newDatabase();
             TestDatabase exported = databases.newDatabase();

@@ -9,7 +9,7 @@ import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.Subscription;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.node.sql.DatabaseServer;
-import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
 import java.net.http.HttpResponse;
 import java.sql.SQLException;
@@ -30,7 +30,7 @@ class SqlMirrorIT {
 
     @Test
     void shouldFollowMessagesTrimmingDurablesAndRecreatedChannels() throws Exception {
-        TestDatabase database = TestDatabase.create(Dialect.POSTGRES);
+        TestDatabase database = TestDatabase.create(SqlDialect.POSTGRES);
         SqlTables tables = new SqlTables(database);
         try (TestCluster cluster =
                         TestCluster.start(1, List.of(tables.setting("sql_mirror"), "store_limits { max_msgs: 3 }"));
@@ -71,7 +71,7 @@ class SqlMirrorIT {
 
     @Test
     void shouldLeaveTheCopyAloneWhenTheNodeHasLostItsData() throws Exception {
-        SqlTables tables = new SqlTables(TestDatabase.create(Dialect.POSTGRES));
+        SqlTables tables = new SqlTables(TestDatabase.create(SqlDialect.POSTGRES));
         try (TestCluster cluster = TestCluster.start(1, List.of(tables.setting("sql_mirror")))) {
             TestNode node = cluster.awaitLeader();
             try (StanClients clients = new StanClients(cluster)) {
@@ -93,7 +93,7 @@ class SqlMirrorIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldBeExactAfterLeaderChangesAndAnOutage(Dialect dialect) throws Exception {
+    void shouldBeExactAfterLeaderChangesAndAnOutage(SqlDialect dialect) throws Exception {
         try (DatabaseServer server = DatabaseServer.start(dialect)) {
             SqlTables tables = new SqlTables(server.newDatabase());
             List<String> settings = List.of(tables.setting("sql_mirror"), "store_limits { max_msgs: 30000 }");

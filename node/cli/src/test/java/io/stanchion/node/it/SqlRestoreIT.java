@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.stanchion.node.cli.command.BackupCommand;
 import io.stanchion.node.cli.command.RestoreCommand;
-import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
@@ -48,7 +48,7 @@ class SqlRestoreIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepTheCacheAsAFileStoreAfterAnOlderDumpWasRestored(Dialect dialect) throws Exception {
+    void shouldKeepTheCacheAsAFileStoreAfterAnOlderDumpWasRestored(SqlDialect dialect) throws Exception {
         startStore(dialect);
         dump();
         node.stopAbruptly();
@@ -72,7 +72,7 @@ class SqlRestoreIT {
 
     @Test
     void shouldKeepTheCacheOnlyIfAnotherServerHasContinuedFromAnOlderState() throws Exception {
-        startStore(Dialect.POSTGRES);
+        startStore(SqlDialect.POSTGRES);
         node.stopAbruptly();
         letAnotherServerPublish("b");
         assertThat(keptCaches()).isEmpty();
@@ -88,7 +88,7 @@ class SqlRestoreIT {
 
     @Test
     void shouldKeepTheCacheIfTheDatabaseHasAGap() throws Exception {
-        startStore(Dialect.POSTGRES);
+        startStore(SqlDialect.POSTGRES);
         publish("orders", "b", "c");
         node.stopAbruptly();
         Files.deleteIfExists(node.data().resolve("sql-cache/stamp")); // as invalid as after a reboot
@@ -103,7 +103,7 @@ class SqlRestoreIT {
     @Test
     @EnabledOnOs(OS.LINUX) // elsewhere no cache is reused
     void shouldKeepACacheWithoutAPositionOnlyOnceAndOnlyIfItCannotBeReused() throws Exception {
-        startStore(Dialect.POSTGRES);
+        startStore(SqlDialect.POSTGRES);
         restartWithout("position");
         assertThat(keptCaches()).isEmpty();
 
@@ -123,7 +123,7 @@ class SqlRestoreIT {
 
     @Test
     void shouldLeaveNoGapWhenADumpIsRestoredUnderTheRunningServer() throws Exception {
-        startStore(Dialect.POSTGRES);
+        startStore(SqlDialect.POSTGRES);
         dump();
         publish("orders", "b");
 
@@ -135,7 +135,7 @@ class SqlRestoreIT {
 
     @Test
     void shouldLeaveTheMirrorAloneAfterTheNodeWasRestoredFromABackup() throws Exception {
-        start(Dialect.POSTGRES, "FILE", "sql_mirror");
+        start(SqlDialect.POSTGRES, "FILE", "sql_mirror");
         await().until(() -> run(new BackupCommand()) == 0); // the admin port opens in the background
         publish("later", "b");
         SqlMirrorIT.awaitTables().until(() -> tables.database().count("Messages") == 2);
@@ -156,12 +156,12 @@ class SqlRestoreIT {
                 .execute(elsewhere.toString(), "-c", node.file().toString());
     }
 
-    private void startStore(Dialect dialect) throws Exception {
+    private void startStore(SqlDialect dialect) throws Exception {
         start(dialect, "SQL", "sql");
     }
 
     /** Leaves the message "a" in the channel "orders". */
-    private void start(Dialect dialect, String store, String block) throws Exception {
+    private void start(SqlDialect dialect, String store, String block) throws Exception {
         tables = new SqlTables(TestDatabase.create(dialect));
         cluster = TestCluster.start(1, List.of("store: " + store, tables.setting(block)));
         node = cluster.awaitLeader();

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.node.sql.DatabaseServer;
-import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class SqlStoreIT {
 
     @Test
     void shouldNeedNothingButTheDatabase() throws Exception {
-        SqlTables tables = new SqlTables(TestDatabase.create(Dialect.POSTGRES));
+        SqlTables tables = new SqlTables(TestDatabase.create(SqlDialect.POSTGRES));
         try (TestCluster cluster = start(tables);
                 StanClients clients = new StanClients(cluster)) {
             TestNode node = cluster.awaitLeader();
@@ -65,7 +65,7 @@ class SqlStoreIT {
 
     @Test
     void shouldAcknowledgeAndDeliverOnlyAfterTheCommit() throws Exception {
-        TestDatabase database = TestDatabase.create(Dialect.POSTGRES);
+        TestDatabase database = TestDatabase.create(SqlDialect.POSTGRES);
         try (TestCluster cluster = start(new SqlTables(database));
                 StanClients clients = new StanClients(cluster);
                 Connection blocker = database.sqlSource().connect();
@@ -93,7 +93,7 @@ class SqlStoreIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefusePublishesWithoutTheDatabaseAndRecover(Dialect dialect) throws Exception {
+    void shouldRefusePublishesWithoutTheDatabaseAndRecover(SqlDialect dialect) throws Exception {
         try (DatabaseServer server = DatabaseServer.start(dialect)) {
             SqlTables tables = new SqlTables(server.newDatabase().createOldSchema());
             try (TestCluster cluster = start(tables);
@@ -109,7 +109,7 @@ class SqlStoreIT {
                 server.restart();
                 node.awaitReady();
 
-                if (dialect == Dialect.MYSQL) {
+                if (dialect == SqlDialect.MYSQL) {
                     assertThatThrownBy(() -> session.publish("orders", new byte[70_000]))
                             .hasMessageContaining("maximum payload");
                 }
@@ -122,7 +122,7 @@ class SqlStoreIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldUseItsCacheUntilTheDatabaseDiffers(Dialect dialect) throws Exception {
+    void shouldUseItsCacheUntilTheDatabaseDiffers(SqlDialect dialect) throws Exception {
         SqlTables tables = new SqlTables(TestDatabase.create(dialect));
         try (TestCluster cluster = start(tables);
                 StanClients clients = new StanClients(cluster)) {

@@ -14,7 +14,7 @@ import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.node.cli.Main;
-import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
 import io.stanchion.raftsm.store.Directories;
 import io.stanchion.testkit.ChildProcess;
@@ -60,7 +60,7 @@ class SqlStoreProcessIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldLoseNothingAndReuseNoSequenceWhenKilledUnderLoad(Dialect dialect) throws Exception {
+    void shouldLoseNothingAndReuseNoSequenceWhenKilledUnderLoad(SqlDialect dialect) throws Exception {
         SqlTables tables = new SqlTables(TestDatabase.create(dialect));
         Path data = directory.resolve("data");
         Path file = file(tables, 0, "dir: \"" + data + "\"");
@@ -113,7 +113,7 @@ class SqlStoreProcessIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeOverFromAFrozenServerAndFenceIt(Dialect dialect) throws Exception {
+    void shouldTakeOverFromAFrozenServerAndFenceIt(SqlDialect dialect) throws Exception {
         SqlTables tables = new SqlTables(TestDatabase.create(dialect));
         ChildProcess first = start(file(tables, 0, "ft_group: g"), READY);
         ChildProcess second = start(file(tables, 1, "ft_group: g"), "another server holds the lock");
@@ -133,7 +133,7 @@ class SqlStoreProcessIT {
 
     @Test
     void shouldKeepSessionAndSubscriptionWhenTheStandbyTakesOver() throws Exception {
-        SqlTables tables = new SqlTables(TestDatabase.create(Dialect.POSTGRES));
+        SqlTables tables = new SqlTables(TestDatabase.create(SqlDialect.POSTGRES));
         ChildProcess first = start(file(tables, 0, "ft_group: g"), READY);
         start(file(tables, 1, "ft_group: g"), "another server holds the lock");
         StreamingConnection session = connect("client", 0, 1);
@@ -155,7 +155,7 @@ class SqlStoreProcessIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeTurnsWithTheOldServerOnOneFile(Dialect dialect) throws Exception {
+    void shouldTakeTurnsWithTheOldServerOnOneFile(SqlDialect dialect) throws Exception {
         SqlTables tables = new SqlTables(TestDatabase.create(dialect).createOldSchema());
         Path file = file(tables, 0, "encryption_key: \"a key\", dir: \"" + directory.resolve("data") + "\"");
         List<String> texts = List.of("a", "b", "c", "d", "e");

@@ -20,18 +20,18 @@ import io.stanchion.node.cli.backup.BackupReader;
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
-import io.stanchion.node.sql.Dialect;
+import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
-import io.stanchion.node.sql.row.ChannelRow;
-import io.stanchion.node.sql.row.PayloadEncryption;
-import io.stanchion.node.sql.row.RowWriter;
-import io.stanchion.node.sql.row.StateRows;
-import io.stanchion.node.sql.transfer.DirectoryLoader;
+import io.stanchion.node.sql.ChannelRow;
+import io.stanchion.node.sql.PayloadEncryption;
+import io.stanchion.node.sql.SqlRowWriter;
+import io.stanchion.node.sql.SqlRowMapper;
+import io.stanchion.node.sql.DirectoryLoader;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.testkit.ChildProcess;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.InSuite;
@@ -144,17 +144,17 @@ class SqlTransferIT {
 
     @Test
     void shouldLetDurablesContinueAfterAnImportAndAgainAfterAnExport() throws Exception {
-        moveInAndBack(Dialect.POSTGRES, 1, false, "");
+        moveInAndBack(SqlDialect.POSTGRES, 1, false, "");
     }
 
     @ParameterizedTest
     @CsvSource({"POSTGRES, 3, true, CHACHA", "MYSQL, 1, true, ''", "MYSQL, 3, false, AES"})
     void shouldDoSoWithEachDatabaseAndEachOptionOfTheOldServer(
-            Dialect dialect, int nodes, boolean noCaching, String cipher) throws Exception {
+            SqlDialect dialect, int nodes, boolean noCaching, String cipher) throws Exception {
         moveInAndBack(dialect, nodes, noCaching, cipher);
     }
 
-    private void moveInAndBack(Dialect dialect, int nodes, boolean noCaching, String cipher) throws Exception {
+    private void moveInAndBack(SqlDialect dialect, int nodes, boolean noCaching, String cipher) throws Exception {
         List<String> flags = new ArrayList<>(List.of("-sql_no_caching=" + noCaching));
         String key = "--encryption-key=" + (cipher.isEmpty() ? "" : KEY);
         if (!cipher.isEmpty()) {
@@ -205,7 +205,7 @@ class SqlTransferIT {
         String accounts = TestCluster.LONG_LOGIN_TIMEOUT + """
                 accounts { BILLING { users: [{ user: bob, password: pw }] }, SHOP { users: [{ user: ann, password: pw }] } }
                 """;
-        TestDatabase target = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        TestDatabase target = TestDatabase.create(SqlDialect.POSTGRES).createOldSchema();
         try (TestCluster cluster =
                         TestCluster.startWith(accounts, 1, List.of("account: SHOP, more_accounts: BILLING"));
                 StanClients shop = new StanClients(cluster, "ann");
@@ -230,7 +230,7 @@ class SqlTransferIT {
 
     @Test
     void shouldNotImportAChannelWithMissingOrCorruptRowsUnlessTheOperatorAgrees() throws Exception {
-        TestDatabase source = TestDatabase.create(Dialect.POSTGRES);
+        TestDatabase source = TestDatabase.create(SqlDialect.POSTGRES);
         try (TestCluster cluster = startCluster(1)) {
             assertThat(run(1, cluster, "import", "--sql", source.source())).contains("has no table ServerInfo");
             assertThat(run(2, cluster, "import", source.source())).contains("--sql");
@@ -247,7 +247,7 @@ class SqlTransferIT {
 
     @Test
     void shouldExportABackupOfAnEncryptedNodeCompletelyOrNotAtAll() throws Exception {
-        TestDatabase target = TestDatabase.create(Dialect.MYSQL).createOldSchema();
+        TestDatabase target = TestDatabase.create(SqlDialect.MYSQL).createOldSchema();
         String backups = root.resolve("backups").toString();
         try (TestCluster cluster = startCluster(1, "encrypt: true, encryption_key: \"the key of this cluster\"");
                 StanClients clients = new StanClients(cluster)) {
@@ -269,8 +269,8 @@ class SqlTransferIT {
 
     @Test
     void shouldImportAnOldClusterFromTheDatabasesAndRaftLogsOfAMajority() throws Exception {
-        TestDatabase a = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
-        TestDatabase b = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        TestDatabase a = TestDatabase.create(SqlDialect.POSTGRES).createOldSchema();
+        TestDatabase b = TestDatabase.create(SqlDialect.POSTGRES).createOldSchema();
         int port = LoopbackPorts.free(1);
         String url = "nats://127.0.0.1:" + port;
         try (ChildProcess nats =
@@ -330,7 +330,7 @@ class SqlTransferIT {
 
     @Test
     void shouldLetASessionAndItsSubscriptionContinueAfterALoad() throws Exception {
-        TestDatabase database = TestDatabase.create(Dialect.POSTGRES).createOldSchema();
+        TestDatabase database = TestDatabase.create(SqlDialect.POSTGRES).createOldSchema();
         try (TestCluster cluster = startCluster(1);
                 StanClients clients = new StanClients(cluster)) {
             StreamingConnection alice = clients.open("alice", cluster.awaitLeader());
@@ -360,15 +360,15 @@ class SqlTransferIT {
     private static ChannelRow writeWithSession(TestDatabase database, MachineState state, MessageReader messages)
             throws IOException {
         try (java.sql.Connection connection = database.sqlSource().connect();
-                RowWriter writer = new RowWriter(database.sqlSource(), connection, PayloadEncryption.NONE)) {
+                SqlRowWriter writer = new SqlRowWriter(database.sqlSource(), connection, PayloadEncryption.NONE)) {
             Channel orders = state.channel("orders");
-            ChannelRow row = StateRows.channel(orders, 1);
+            ChannelRow row = SqlRowMapper.channel(orders, 1);
             writer.putServerInfo(OldSqlServer.CLUSTER, StanSubjects.DISCOVER_PREFIX);
             writer.putChannels(List.of(row));
             writer.addMessages(row, messages, orders.id(), orders.first(), orders.last());
-            writer.putClients(List.of(StateRows.client(state.session("alice"))));
+            writer.putClients(List.of(SqlRowMapper.client(state.session("alice"))));
             writer.putSubscriptions(
-                    StateRows.subscriptions(orders.consumers().iterator().next(), 1, true));
+                    SqlRowMapper.subscriptions(orders.consumers().iterator().next(), 1, true));
             writer.flush();
             connection.commit();
             return row;
@@ -379,7 +379,7 @@ class SqlTransferIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldStartFromADirectoryThatWasLoadedFromTheOldServersDatabase(Dialect dialect) throws Exception {
+    void shouldStartFromADirectoryThatWasLoadedFromTheOldServersDatabase(SqlDialect dialect) throws Exception {
         TestDatabase source = TestDatabase.create(dialect);
         long timestamp = fillWithTheOldServer(source, List.of()).get(1).getTimestamp();
         try (TestCluster cluster = TestCluster.start(1);

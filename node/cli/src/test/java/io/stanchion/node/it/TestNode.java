@@ -9,7 +9,7 @@ import io.stanchion.embedded.NodeListener;
 import io.stanchion.embedded.Stanchion;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.server.StanchionNode;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import java.io.IOException;

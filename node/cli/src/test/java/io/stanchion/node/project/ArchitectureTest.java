@@ -1,5 +1,7 @@
 package io.stanchion.node.project;
 
+import com.tngtech.archunit.core.domain.JavaClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -240,7 +242,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule theNatsClientIsConfined =
-            onlyIn("io.nats..", "io.stanchion.gateway.external..", "io.stanchion.node.cli.training..");
+            onlyIn("io.nats..", "io.stanchion.gateway.external..", "io.stanchion.node.cli");
 
     /** Everything below the executable may run inside an application, which owns the JVM. */
     @ArchTest
@@ -291,8 +293,14 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule noCircles =
-            slices().matching("io.stanchion.(*).(*)..").should().beFreeOfCycles();
+    static final ArchRule packagesHaveNoCycles = slices().matching("io.stanchion.(**)").should().beFreeOfCycles();
+
+    /** A name in a stack trace, a document or a search must mean one thing. */
+    @ArchTest
+    static void classNamesAreUnique(JavaClasses classes) {
+        assertThat(classes.stream().filter(JavaClass::isTopLevelClass).map(JavaClass::getSimpleName).filter(name -> !name.equals("package-info")))
+                .doesNotHaveDuplicates();
+    }
 
     /** STAN and JetStream will stand side by side on the same service classes. */
     @ArchTest

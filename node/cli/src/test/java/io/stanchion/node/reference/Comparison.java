@@ -8,7 +8,7 @@ import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.stanchion.node.calls;
 
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.node.peer.mesh.MeshConnection;
+import io.stanchion.node.peer.MeshConnection;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;

@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.service.LeaderCalls;
-import io.stanchion.node.peer.mesh.MeshConnection;
+import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;

@@ -1,6 +1,6 @@
 package io.stanchion.node.calls;
 
-import io.stanchion.node.peer.mesh.MeshConnection;
+import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.cluster.leader.RaftAdmin;
-import io.stanchion.node.cluster.membership.PeerWatermarks;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import io.stanchion.proto.command.Refusal;

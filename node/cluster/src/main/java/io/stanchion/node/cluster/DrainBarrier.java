@@ -1,8 +1,8 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.gateway.connection.order.ReconnectCoordinator;
+import io.stanchion.gateway.connection.ReconnectCoordinator;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.node.peer.mesh.MeshFrames;
+import io.stanchion.node.peer.MeshFrames;
 import io.stanchion.proto.peer.Drain;
 import io.stanchion.proto.peer.MeshFrame;
 import java.time.Instant;

@@ -1,8 +1,7 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.cluster.membership.Membership;
-import io.stanchion.node.raft.guard.LogReports;
-import io.stanchion.node.raft.guard.LostCommitsException;
+import io.stanchion.node.raft.LogReports;
+import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.proto.peer.LogReport;
 import io.stanchion.raftsm.ratis.RoleListener;

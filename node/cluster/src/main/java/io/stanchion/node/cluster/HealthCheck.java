@@ -1,6 +1,7 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.cluster.membership.Membership;
+import io.stanchion.node.lifecycle.NodeEvents;
+
 import io.stanchion.node.raft.RaftNode;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

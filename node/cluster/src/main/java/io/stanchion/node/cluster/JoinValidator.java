@@ -1,6 +1,5 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.cluster.leader.RaftAdmin;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.model.version.FeatureLevel;

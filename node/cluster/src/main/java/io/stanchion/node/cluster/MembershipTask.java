@@ -1,12 +1,11 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.cluster.membership.ConfiguredMembers;
-import io.stanchion.node.cluster.membership.Membership;
-import io.stanchion.node.cluster.membership.MembershipMonitor;
+import io.stanchion.node.lifecycle.NodeEvents;
+
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DiskSpaceMonitor;
-import io.stanchion.node.task.RestartingTask;
+import io.stanchion.node.lifecycle.RestartingTask;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.util.List;

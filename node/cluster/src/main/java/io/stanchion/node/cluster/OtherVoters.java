@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** The other members of the group, read from this node's log, or from the configuration if the log lists none. */
-public record OtherVoters(RaftNode raft, ClusterLinks links, DataDirectory data) implements Quarantine.Others {
+public record OtherVoters(RaftNode raft, ClusterPeers links, DataDirectory data) implements Quarantine.Others {
     @Override
     public List<String> members() {
         List<GroupMember> inLog = raft.members();

@@ -2,13 +2,10 @@ package io.stanchion.node.cluster;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.node.cluster.discovery.Discovery;
-import io.stanchion.node.cluster.leader.RaftAdmin;
-import io.stanchion.node.cluster.membership.Membership;
-import io.stanchion.node.cluster.membership.PeerWatermarks;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.digest.ComparisonStatus;
-import io.stanchion.node.peer.server.PeerService;
-import io.stanchion.node.peer.transfer.BackupSource;
+import io.stanchion.node.peer.PeerService;
+import io.stanchion.node.peer.BackupSource;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DataDirectory;

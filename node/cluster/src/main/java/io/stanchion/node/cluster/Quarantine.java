@@ -1,7 +1,7 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.raft.guard.LogReports;
-import io.stanchion.node.raft.guard.LostCommitsException;
+import io.stanchion.node.raft.LogReports;
+import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.proto.peer.PeerStateReply;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Quarantines this node's data when the data is corrupt. Thread-safe; no call blocks.
  *
  * <p>The steps: write a mark into the data directory, transfer leadership to another node, restart. At the restart
- * {@link io.stanchion.node.cluster.membership.Membership} sees the mark, asks the leader to remove this node from the group, moves the data
+ * {@link io.stanchion.node.cluster.Membership} sees the mark, asks the leader to remove this node from the group, moves the data
  * to a quarantine directory, and joins again with an empty directory.
  *
  * <p>This happens only if the other members are a majority without this node, and no other member has such a mark. If two nodes start at

@@ -1,7 +1,7 @@
 package io.stanchion.node.cluster;
 
 import io.stanchion.node.config.Program;
-import io.stanchion.node.peer.transfer.BackupSource;
+import io.stanchion.node.peer.BackupSource;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.proto.peer.CheckpointOrigin;

@@ -1,13 +1,7 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.Term;
-import io.stanchion.gateway.stan.metrics.StanCounters;
-import io.stanchion.node.delivery.deadletter.DeadLetterRules;
-import io.stanchion.node.delivery.jetstream.JetStreamDeliveries;
-import io.stanchion.node.delivery.jetstream.JetStreamPorts;
-import io.stanchion.node.delivery.time.Clocks;
-import io.stanchion.node.delivery.time.Deadlines;
-import io.stanchion.node.delivery.time.Turns;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.StartDeliveryProto;
@@ -22,7 +16,7 @@ import io.stanchion.raftsm.delivery.MemberBuffer;
 import io.stanchion.raftsm.delivery.MemberPrefetch;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.Acknowledged;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
@@ -74,8 +68,8 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
     private final StanCounters counters;
     private DeadLetterRules rules;
 
-    private final Function<JetStreamPorts, JetStreamDeliveries> newJetStream;
-    private @Nullable JetStreamPorts jetStreamPorts;
+    private final Function<JetStreamDeliveryContext, JetStreamDeliveries> newJetStream;
+    private @Nullable JetStreamDeliveryContext jetStreamPorts;
 
     /** Null until JetStream is used in this term. */
     private @Nullable JetStreamDeliveries jetStream;
@@ -189,7 +183,7 @@ final class Deliveries implements DeliverySink, InboxMonitor.Listener {
         return true;
     }
 
-    void serveJetStream(JetStreamPorts given) {
+    void serveJetStream(JetStreamDeliveryContext given) {
         jetStreamPorts = given;
     }
 

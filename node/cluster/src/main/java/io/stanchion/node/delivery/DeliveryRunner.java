@@ -8,14 +8,10 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemory.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.stan.StanSubjects;
-import io.stanchion.gateway.stan.metrics.StanCounters;
-import io.stanchion.node.delivery.large.LargeDeliveries;
-import io.stanchion.node.delivery.large.LargeMessage;
-import io.stanchion.node.delivery.time.Clocks;
-import io.stanchion.node.delivery.time.Turns;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.proto.Recipient;
 import io.stanchion.raftsm.delivery.Delivery;
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.MessageReader;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -45,16 +41,16 @@ final class DeliveryRunner {
     private final DeliveryPage page;
     private final LargeDeliveries large;
     private final Prefetcher prefetcher;
-    private final Map<Long, Backlog> backlogs = new HashMap<>();
+    private final Map<Long, SubscriptionBacklog> backlogs = new HashMap<>();
 
     /** The subscriptions in {@link #backlogs}, and some that have left it since. */
     private final Turns<Long> turns;
 
     /** Backlogs of subscriptions whose client is not connected at the moment, whose next page is being loaded, or that wait for a large message. */
-    private final Map<Long, Backlog> parked = new LinkedHashMap<>();
+    private final Map<Long, SubscriptionBacklog> parked = new LinkedHashMap<>();
 
     /** Backlogs of subscriptions whose connection or node is congested. */
-    private final Map<Long, Backlog> backpressured = new LinkedHashMap<>();
+    private final Map<Long, SubscriptionBacklog> backpressured = new LinkedHashMap<>();
 
     private final InboxMonitor inboxes;
     private final DeliveryTrace trace;
@@ -101,7 +97,7 @@ final class DeliveryRunner {
         return turns.runSlice();
     }
 
-    private void schedule(Backlog backlog) {
+    private void schedule(SubscriptionBacklog backlog) {
         Delivery next = backlog.first();
         backlogs.put(next.subscription(), backlog);
         turns.add(next.account(), userOf(next), next.subscription());
@@ -111,13 +107,13 @@ final class DeliveryRunner {
      * Queues a delivery, and returns the backlog that has it. If a durable has resumed with another inbox, everything queued for the old
      * inbox is dropped, because all of it is delivered again.
      */
-    Backlog add(Delivery delivery) {
+    SubscriptionBacklog add(Delivery delivery) {
         long subscription = delivery.subscription();
-        Backlog backlog = backlogOf(subscription);
+        SubscriptionBacklog backlog = backlogOf(subscription);
         if (backlog == null || !backlog.goesTo(delivery.inbox())) {
             parked.remove(subscription);
             backpressured.remove(subscription);
-            backlog = new Backlog(delivery.inbox());
+            backlog = new SubscriptionBacklog(delivery.inbox());
             backlog.add(delivery);
             schedule(backlog);
         } else {
@@ -127,8 +123,8 @@ final class DeliveryRunner {
     }
 
     /** A subscription has one at most. */
-    private @Nullable Backlog backlogOf(long subscription) {
-        Backlog backlog = backlogs.get(subscription);
+    private @Nullable SubscriptionBacklog backlogOf(long subscription) {
+        SubscriptionBacklog backlog = backlogs.get(subscription);
         if (backlog == null) {
             backlog = parked.get(subscription);
         }
@@ -137,7 +133,7 @@ final class DeliveryRunner {
 
     /** Delivers a page, or the part that flow control allows. */
     private void takeTurn(long subscription) {
-        Backlog backlog = backlogs.remove(subscription);
+        SubscriptionBacklog backlog = backlogs.remove(subscription);
         if (backlog == null) {
             return;
         }
@@ -179,7 +175,7 @@ final class DeliveryRunner {
     /** Resumes subscriptions whose connection is writable again. */
     void retryBackpressured() {
         for (var all = backpressured.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<Long, Backlog> entry = all.next();
+            Map.Entry<Long, SubscriptionBacklog> entry = all.next();
             if (inboxes.hasCredit(entry.getKey())) {
                 all.remove();
                 schedule(entry.getValue());
@@ -193,7 +189,7 @@ final class DeliveryRunner {
 
     /** Resumes a subscription whose client has connected again, or whose page is loaded. */
     void resume(long subscription) {
-        Backlog waiting = parked.remove(subscription);
+        SubscriptionBacklog waiting = parked.remove(subscription);
         if (waiting != null) {
             schedule(waiting);
         }
@@ -201,13 +197,13 @@ final class DeliveryRunner {
 
     /** Whether a delivery of this message waits: for the client's connection, for the connection to become writable, for the disk, or for its turn. */
     boolean isWaiting(long subscription, long sequence) {
-        Backlog backlog = backlogOf(subscription);
+        SubscriptionBacklog backlog = backlogOf(subscription);
         return backlog != null && backlog.contains(sequence);
     }
 
     /** A message up to which {@link #isWaiting} has the same answer as for this one. */
     long lastAlike(long subscription, long sequence) {
-        Backlog backlog = backlogOf(subscription);
+        SubscriptionBacklog backlog = backlogOf(subscription);
         return backlog == null ? Long.MAX_VALUE : backlog.lastAlike(sequence);
     }
 
@@ -225,8 +221,8 @@ final class DeliveryRunner {
         return last;
     }
 
-    private static void dropFirstDeliveries(Map<Long, Backlog> waiting, long subscription, long last) {
-        Backlog backlog = waiting.get(subscription);
+    private static void dropFirstDeliveries(Map<Long, SubscriptionBacklog> waiting, long subscription, long last) {
+        SubscriptionBacklog backlog = waiting.get(subscription);
         if (backlog == null) {
             return;
         }
@@ -256,7 +252,7 @@ final class DeliveryRunner {
         counters.onTermEnded(large.memory());
     }
 
-    private void deliverPage(Backlog backlog, MessageBus bus) {
+    private void deliverPage(SubscriptionBacklog backlog, MessageBus bus) {
         Delivery delivery = backlog.first();
         long first = delivery.first();
         boolean wasRequested = backlog.isPageRequested();
@@ -302,11 +298,11 @@ final class DeliveryRunner {
 
     /** A backlog whose first message is large. Anything may happen to it while that message is loaded. */
     private final class LargeReceiver implements LargeDeliveries.Receiver {
-        private final Backlog backlog;
+        private final SubscriptionBacklog backlog;
         private final Delivery delivery;
         private final MessageBus bus;
 
-        LargeReceiver(Backlog backlog, Delivery delivery, MessageBus bus) {
+        LargeReceiver(SubscriptionBacklog backlog, Delivery delivery, MessageBus bus) {
             this.backlog = backlog;
             this.delivery = delivery;
             this.bus = bus;
@@ -351,7 +347,7 @@ final class DeliveryRunner {
      * How much of {@code first..last} to read now. If none of it is in memory, requests it from the disk and returns {@code first - 1}. A
      * page that is still missing after its request is read on this thread, so that a subscription always makes progress.
      */
-    private long lastReadable(Backlog backlog, long first, long last, boolean wasRequested) {
+    private long lastReadable(SubscriptionBacklog backlog, long first, long last, boolean wasRequested) {
         Delivery delivery = backlog.first();
         long inMemory = reader.lastInMemory(delivery.channelId(), first, last);
         if (inMemory >= first) {

@@ -2,7 +2,7 @@ package io.stanchion.node.delivery;
 
 import static java.util.Objects.requireNonNull;
 
-import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.peer.PrefetchFrame;
 import io.stanchion.raftsm.delivery.Delivery;

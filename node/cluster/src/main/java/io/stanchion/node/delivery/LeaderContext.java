@@ -1,9 +1,8 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.gateway.stan.metrics.StanCounters;
-import io.stanchion.node.delivery.time.Clocks;
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.raftsm.store.MessageReader;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;

@@ -1,6 +1,5 @@
 package io.stanchion.node.delivery;
 
-import io.stanchion.node.delivery.deadletter.DeadLetterRules;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.command.SettingsProto;
 import java.util.concurrent.TimeUnit;

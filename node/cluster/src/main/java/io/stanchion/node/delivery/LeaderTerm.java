@@ -1,9 +1,6 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.Term;
-import io.stanchion.node.delivery.time.Clocks;
-import io.stanchion.node.delivery.time.Deadlines;
-import io.stanchion.node.delivery.time.LeaderLease;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.peer.AcksFrame;

@@ -1,6 +1,5 @@
 package io.stanchion.node.delivery;
 
-import io.stanchion.node.delivery.jetstream.JetStreamPorts;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
@@ -39,7 +38,7 @@ public final class Leadership implements AutoCloseable {
     private volatile LeaderSettings settings;
     private volatile BooleanSupplier mayBegin = () -> true;
 
-    private volatile @Nullable Supplier<JetStreamPorts> jetStreamPorts;
+    private volatile @Nullable Supplier<JetStreamDeliveryContext> jetStreamPorts;
     private final Lock lock = new ReentrantLock();
 
     // Guarded by the lock. The effective settings are derived from these fields.
@@ -71,7 +70,7 @@ public final class Leadership implements AutoCloseable {
     }
 
     /** Each later term serves the consumers of JetStream. It gets the ports when it begins, because they belong to the database that is open then. */
-    public void serveJetStream(Supplier<JetStreamPorts> served) {
+    public void serveJetStream(Supplier<JetStreamDeliveryContext> served) {
         jetStreamPorts = served;
     }
 
@@ -80,7 +79,7 @@ public final class Leadership implements AutoCloseable {
         LeaderSettings known = settings;
         LeaderTerm begun = new LeaderTerm(term, known, ports);
         begun.beginOnlyIf(mayBegin);
-        Supplier<JetStreamPorts> served = jetStreamPorts;
+        Supplier<JetStreamDeliveryContext> served = jetStreamPorts;
         if (served != null) {
             begun.deliveries().serveJetStream(served.get());
         }

@@ -4,7 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.FairQueue;
 import io.stanchion.fair.Slots;
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.MessageReader;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

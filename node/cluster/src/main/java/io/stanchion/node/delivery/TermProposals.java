@@ -1,7 +1,5 @@
 package io.stanchion.node.delivery;
 
-import io.stanchion.node.delivery.time.Clocks;
-import io.stanchion.node.delivery.time.Deadlines;
 import io.stanchion.proto.command.BeginTermProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ConfigureProto;

@@ -2,11 +2,10 @@ package io.stanchion.node.raft;
 
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.service.LoggedMessage;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
-import io.stanchion.node.raft.guard.LostCommitsException;
 import io.stanchion.node.storage.IncarnationCounter;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.Upload;
@@ -60,7 +59,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
 
     private final String gateway;
     private final IncarnationCounter incarnation;
-    private final LogSettings settings;
+    private final BatchSettings settings;
     private final BatchSubmitter submitter;
     private final LongSupplier nanoTime;
     private final CombiningExecutor thread;
@@ -102,7 +101,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     public BatchingProposer(
             String gateway,
             IncarnationCounter incarnation,
-            LogSettings settings,
+            BatchSettings settings,
             BatchSubmitter submitter,
             LongSupplier nanoTime,
             BiConsumer<String, Throwable> onFault) {
@@ -136,7 +135,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     }
 
     @Override
-    public void publish(Publication publication) {
+    public void publish(ChannelPublication publication) {
         enqueueMessage(publication);
     }
 

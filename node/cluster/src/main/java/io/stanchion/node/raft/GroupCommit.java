@@ -14,7 +14,7 @@ final class GroupCommit {
     /** A batch with this fraction (a quarter) of the maximum number of items is large, however few bytes they have. */
     private static final int PIPELINED_ITEMS_PART = 4;
 
-    private final LogSettings settings;
+    private final BatchSettings settings;
     private final ProposalQueue waiting;
     private final long pipelinedItems;
     private final Linger linger = new Linger();
@@ -27,7 +27,7 @@ final class GroupCommit {
     /** The result of {@link #worthwhileItems} when the working thread became idle. */
     private volatile long wakingItems;
 
-    GroupCommit(LogSettings settings, ProposalQueue waiting) {
+    GroupCommit(BatchSettings settings, ProposalQueue waiting) {
         this.settings = settings;
         this.waiting = waiting;
         this.pipelinedItems = Math.max(1, settings.batchItemsMax() / PIPELINED_ITEMS_PART);

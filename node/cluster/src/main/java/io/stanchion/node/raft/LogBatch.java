@@ -3,7 +3,7 @@ package io.stanchion.node.raft;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.Upload;
@@ -32,13 +32,13 @@ final class LogBatch {
     private static final Refusal COMMIT_UNKNOWN = Refusals.of(Refusal.Code.DATABASE_COMMIT_UNKNOWN);
 
     private final List<BatchPart> parts = new ArrayList<>();
-    private final Map<String, PublishRun> openRuns = new LinkedHashMap<>();
+    private final Map<String, ChannelRun> openRuns = new LinkedHashMap<>();
     private final Map<String, StreamRun> openStreamRuns = new HashMap<>();
 
     /** When the connection of each publisher was accepted. */
     private final Map<String, Long> connections = new HashMap<>();
 
-    private @Nullable Publication latest;
+    private @Nullable ChannelPublication latest;
     private int items;
     private long bytes;
     private long parkedBytes;
@@ -58,7 +58,7 @@ final class LogBatch {
             if (publish.publication() instanceof StreamPublication ofStream) {
                 add(ofStream, publish.upload());
             } else {
-                add((Publication) publish.publication(), publish.upload());
+                add((ChannelPublication) publish.publication(), publish.upload());
             }
         } else if (item instanceof ProposalItem.Chunk chunk) {
             parts.add(new BatchPart.OfChunk(chunk));
@@ -68,14 +68,14 @@ final class LogBatch {
         }
     }
 
-    private void add(Publication publication, @Nullable Upload upload) {
+    private void add(ChannelPublication publication, @Nullable Upload upload) {
         if (hasReconnected(publication) || upload != null) {
             openRuns.clear();
         }
         if (upload == null) {
             openRun(publication.channel()).add(publication);
         } else {
-            parts.add(new PublishRun(publication, upload));
+            parts.add(new ChannelRun(publication, upload));
         }
     }
 
@@ -100,8 +100,8 @@ final class LogBatch {
     }
 
     /** Whether the previous message of this publisher in the batch came through another connection. */
-    private boolean hasReconnected(Publication next) {
-        Publication previous = latest;
+    private boolean hasReconnected(ChannelPublication next) {
+        ChannelPublication previous = latest;
         latest = next;
         if (previous != null
                 && previous.connectedNanos() == next.connectedNanos()
@@ -112,10 +112,10 @@ final class LogBatch {
         return before != null && before != next.connectedNanos();
     }
 
-    private PublishRun openRun(String channel) {
-        PublishRun run = openRuns.get(channel);
+    private ChannelRun openRun(String channel) {
+        ChannelRun run = openRuns.get(channel);
         if (run == null) {
-            run = new PublishRun(channel);
+            run = new ChannelRun(channel);
             openRuns.put(channel, run);
             parts.add(run);
         }
@@ -130,12 +130,12 @@ final class LogBatch {
         return items == 0;
     }
 
-    boolean isFull(LogSettings settings) {
+    boolean isFull(BatchSettings settings) {
         return items >= settings.batchItemsMax() || bytes >= settings.batchBytesMax();
     }
 
     /** Whether the batch stays within the size limit of an entry if this item is added. */
-    boolean hasCapacityFor(ProposalItem next, LogSettings settings) {
+    boolean hasCapacityFor(ProposalItem next, BatchSettings settings) {
         return items == 0 || bytes + next.bytes() <= settings.batchBytesMax();
     }
 
@@ -228,7 +228,7 @@ final class LogBatch {
     /** Tells the publishers of this sealed batch, once, that the store has not confirmed their messages. The batch may still be applied. */
     void abandonPublishes() {
         for (BatchPart part : parts) {
-            if (part instanceof PublishRun run) {
+            if (part instanceof ChannelRun run) {
                 run.abandon(COMMIT_UNKNOWN);
             }
         }

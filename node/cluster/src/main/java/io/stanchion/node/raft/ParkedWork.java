@@ -16,7 +16,7 @@ public final class ParkedWork {
     /** An account is exempt up to this part of the limit. */
     private static final int EXEMPT_PART = 32;
 
-    private final LogSettings settings;
+    private final BatchSettings settings;
     private final ProposalQueue waiting;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean saturated = new AtomicBoolean();
@@ -26,7 +26,7 @@ public final class ParkedWork {
     /** The accounts that are not exempt; null for all. */
     private final AtomicReference<@Nullable Set<String>> heavy = new AtomicReference<>();
 
-    ParkedWork(LogSettings settings, ProposalQueue waiting) {
+    ParkedWork(BatchSettings settings, ProposalQueue waiting) {
         this.settings = settings;
         this.waiting = waiting;
     }
@@ -87,6 +87,6 @@ public final class ParkedWork {
     }
 
     private long memoryBytesAfter(long addedBytes) {
-        return LogSettings.memoryBytes(bytes.addAndGet(addedBytes), waiting.urgent());
+        return BatchSettings.memoryBytes(bytes.addAndGet(addedBytes), waiting.urgent());
     }
 }

@@ -27,7 +27,7 @@ sealed interface ProposalItem {
     /** Approximate size in bytes, in a batch and in memory. */
     int bytes();
 
-    /** The bytes that count against {@link LogSettings#parkedBytesMax}. */
+    /** The bytes that count against {@link BatchSettings#parkedBytesMax}. */
     default int parkedBytes() {
         return bytes();
     }

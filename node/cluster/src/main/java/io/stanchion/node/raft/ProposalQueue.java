@@ -214,7 +214,7 @@ final class ProposalQueue {
                 return commands.isEmpty() ? null : commands;
             });
         }
-        share.memoryBytes -= item.parkedBytes() + LogSettings.ITEM_BYTES;
+        share.memoryBytes -= item.parkedBytes() + BatchSettings.ITEM_BYTES;
         if (share.flows.isEmpty()) {
             turns.remove(share);
             share.creditBytes = QUANTUM_BYTES;
@@ -235,7 +235,7 @@ final class ProposalQueue {
                         .computeIfAbsent(command.orderedStream(), first -> new ArrayDeque<>())
                         .add(item);
             }
-            share.memoryBytes += item.parkedBytes() + LogSettings.ITEM_BYTES;
+            share.memoryBytes += item.parkedBytes() + BatchSettings.ITEM_BYTES;
         }
     }
 

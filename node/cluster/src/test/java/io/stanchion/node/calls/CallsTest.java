@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.forwarding.NextHop;
-import io.stanchion.node.peer.mesh.MeshConnection;
+import io.stanchion.gateway.core.router.NextHop;
+import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.proto.jetstream.CatalogBarrier;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;

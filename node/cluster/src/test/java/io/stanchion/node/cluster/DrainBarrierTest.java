@@ -2,7 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.peer.mesh.MeshFrames;
+import io.stanchion.node.peer.MeshFrames;
 import io.stanchion.proto.peer.MeshFrame;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -1,6 +1,5 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.cluster.membership.GroupRole;
 
 /** What this node's own log says. */
 public final class FakeGroupRole implements GroupRole {

@@ -1,6 +1,5 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.cluster.membership.Membership;
 import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.PeerStateReply;

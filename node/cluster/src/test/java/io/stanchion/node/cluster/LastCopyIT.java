@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import io.stanchion.node.raft.guard.LostCommitsException;
+import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.LogCheck;
 import io.stanchion.node.storage.StoredLog;

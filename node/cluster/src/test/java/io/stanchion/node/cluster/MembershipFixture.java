@@ -1,8 +1,5 @@
 package io.stanchion.node.cluster;
 
-import io.stanchion.node.cluster.membership.Membership;
-import io.stanchion.node.cluster.membership.MembershipMonitor;
-import io.stanchion.node.cluster.membership.PeerAddresses;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.GroupMember;

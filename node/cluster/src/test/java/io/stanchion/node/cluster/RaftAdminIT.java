@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import io.stanchion.node.cluster.leader.RaftAdmin;
-import io.stanchion.node.cluster.membership.RemovedNodeException;
 import io.stanchion.node.raft.TestPublication;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.raftsm.ratis.GroupMember;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import io.stanchion.node.cluster.leader.RaftAdmin;
-import io.stanchion.node.cluster.leader.TransfereeSelector;
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.node.raft.TestPublication;
 import io.stanchion.node.storage.DataDirectory;

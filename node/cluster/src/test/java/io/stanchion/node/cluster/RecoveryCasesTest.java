@@ -2,9 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.cluster.membership.Membership;
-import io.stanchion.node.cluster.membership.PeerAddresses;
-import io.stanchion.node.raft.guard.LogReports;
+import io.stanchion.node.raft.LogReports;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.LogCheck;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.node.cluster.leader.RaftAdmin;
 import io.stanchion.node.raft.Commands;
 import io.stanchion.node.raft.RaftSettings;
 import io.stanchion.node.raft.TestPublication;

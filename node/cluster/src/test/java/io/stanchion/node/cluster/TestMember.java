@@ -3,18 +3,12 @@ package io.stanchion.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.stanchion.node.cluster.leader.RaftAdmin;
-import io.stanchion.node.cluster.membership.GroupRole;
-import io.stanchion.node.cluster.membership.Membership;
-import io.stanchion.node.cluster.membership.MembershipMonitor;
-import io.stanchion.node.cluster.membership.PeerAddresses;
-import io.stanchion.node.cluster.membership.PeerWatermarks;
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.node.config.ScrubConfig;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.raft.BatchingProposer;
-import io.stanchion.node.raft.LogSettings;
+import io.stanchion.node.raft.BatchSettings;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.raft.RaftSettings;
 import io.stanchion.node.storage.CorruptDataException;
@@ -113,7 +107,7 @@ final class TestMember implements RoleListener, Membership.Peers, GroupRole, Mem
                 () -> false,
                 () -> raft.takeSnapshot()));
         raft = new RaftNode(settings, data, machine, other -> NodeStats.UNKNOWN, PeerTls.OFF);
-        log = new BatchingProposer(id, data, LogSettings.DEFAULTS, raft, System::nanoTime, this::onFault);
+        log = new BatchingProposer(id, data, BatchSettings.DEFAULTS, raft, System::nanoTime, this::onFault);
         running = true;
         group.put(id, this);
         try {

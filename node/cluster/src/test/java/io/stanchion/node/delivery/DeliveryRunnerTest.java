@@ -12,7 +12,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.Delivery;
-import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.Span;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.effect.Effect;

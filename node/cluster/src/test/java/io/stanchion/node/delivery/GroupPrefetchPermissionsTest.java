@@ -8,8 +8,6 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.node.delivery.acks.SimulatedAcks;
-import io.stanchion.node.delivery.acks.UncommittedAcks;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Recipient;
 import io.stanchion.proto.peer.AcksFrame;

@@ -7,7 +7,7 @@ import static io.stanchion.node.delivery.SimulatedSubscriber.CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.node.delivery.deadletter.DeadLetterRules.Rule;
+import io.stanchion.node.delivery.DeadLetterRules.Rule;
 import io.stanchion.node.raft.TestPublication;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.OpenSessionProto;

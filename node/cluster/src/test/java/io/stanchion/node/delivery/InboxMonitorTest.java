@@ -11,7 +11,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.forwarding.Origin;
+import io.stanchion.gateway.core.router.Origin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.stan.MsgProto;

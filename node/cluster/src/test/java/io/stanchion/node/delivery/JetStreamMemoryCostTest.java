@@ -8,7 +8,6 @@ import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.ExposedChannels;
-import io.stanchion.node.delivery.jetstream.JetStreamPorts;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.StreamRecords;
 import io.stanchion.proto.command.Batch;
@@ -25,7 +24,7 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.command.batch.BatchApplier;
+import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.store.LogPosition;
@@ -73,7 +72,7 @@ final class JetStreamMemoryCostTest {
         state = store.machine();
         leader.term
                 .deliveries()
-                .serveJetStream(new JetStreamPorts(
+                .serveJetStream(new JetStreamDeliveryContext(
                         account -> leader.router, store.streams(), (account, advisory) -> {}, resources.traffic()));
         apply(CommandProto.newBuilder().setBeginTerm(BeginTermProto.getDefaultInstance()));
     }

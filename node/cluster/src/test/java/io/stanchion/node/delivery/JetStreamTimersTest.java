@@ -4,14 +4,13 @@ import static io.stanchion.node.delivery.LeaderFixture.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.jetstream.JetStreamResources;
-import io.stanchion.node.delivery.jetstream.JetStreamPorts;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BeginTermProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.command.batch.BatchApplier;
+import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
@@ -27,7 +26,7 @@ class JetStreamTimersTest {
     void shouldHandleAQueuedAckBeforeATimerThatIsDueLater(@TempDir Path directory) throws IOException {
         try (Store store = Store.open(directory, StoreSettings.defaults(), Encryption.off(), leader.faults::add);
                 JetStreamResources resources = new JetStreamResources()) {
-            deliveries.serveJetStream(new JetStreamPorts(
+            deliveries.serveJetStream(new JetStreamDeliveryContext(
                     account -> leader.router, store.streams(), (account, advisory) -> {}, resources.traffic()));
             createConsumer(store, 50 * MILLI);
             for (int i = 0; i < 1_000; i++) {

@@ -12,10 +12,9 @@ import io.stanchion.gateway.core.Requests;
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.gateway.stan.metrics.StanCounters;
-import io.stanchion.node.delivery.time.Clocks;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CommandProto;
@@ -31,7 +30,7 @@ import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.MemberChanged;
 import io.stanchion.raftsm.effect.Effect.MessagesChanged;
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.MessageReader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -334,7 +333,7 @@ final class LeaderFixture implements ReplicatedLog, AckSources, MessageReader {
     }
 
     @Override
-    public void publish(Publication publication) {
+    public void publish(ChannelPublication publication) {
         throw new AssertionError("a leader publishes nothing");
     }
 

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.core.Scope;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.node.delivery.deadletter.DeadLetterRules;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.peer.AcksFrame;

@@ -5,9 +5,7 @@ import static io.stanchion.node.delivery.LeaderFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.node.delivery.deadletter.DeadLetterRecord;
-import io.stanchion.node.delivery.deadletter.DeadLetterRules;
-import io.stanchion.node.delivery.deadletter.DeadLetterRules.Rule;
+import io.stanchion.node.delivery.DeadLetterRules.Rule;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.CommandProto.CommandCase;
 import io.stanchion.proto.command.DeadLetterReply;

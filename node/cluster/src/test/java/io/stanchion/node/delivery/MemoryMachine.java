@@ -2,7 +2,7 @@ package io.stanchion.node.delivery;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
@@ -11,13 +11,13 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.command.batch.BatchApplier;
+import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.Changes;
 import io.stanchion.raftsm.model.row.RunIndex;
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.MessageReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -103,7 +103,7 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
     }
 
     @Override
-    public void publish(Publication publication) {
+    public void publish(ChannelPublication publication) {
         byte[] record = new byte[publication.recordBytes()];
         publication.writeRecord(record, 0);
         ByteArrayOutputStream records = new ByteArrayOutputStream();

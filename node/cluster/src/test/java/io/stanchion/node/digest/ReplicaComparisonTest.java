@@ -2,7 +2,7 @@ package io.stanchion.node.digest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -58,7 +58,7 @@ class ReplicaComparisonTest {
         }
 
         @Override
-        public void publish(Publication publication) {
+        public void publish(ChannelPublication publication) {
             throw new AssertionError();
         }
 

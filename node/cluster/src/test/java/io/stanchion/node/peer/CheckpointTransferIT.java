@@ -10,7 +10,6 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.stanchion.gateway.net.ClientAddresses;
-import io.stanchion.node.peer.server.PeerServer;
 import io.stanchion.proto.peer.CheckpointChunk;
 import io.stanchion.proto.peer.CheckpointEnd;
 import io.stanchion.proto.peer.CheckpointFile;

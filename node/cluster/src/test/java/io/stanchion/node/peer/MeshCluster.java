@@ -3,7 +3,6 @@ package io.stanchion.node.peer;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.node.peer.mesh.MeshSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

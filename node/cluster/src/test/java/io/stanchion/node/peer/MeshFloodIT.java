@@ -8,7 +8,6 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.TaskQueue;
 import io.stanchion.gateway.core.flow.TimeShare;
-import io.stanchion.node.peer.mesh.MeshSettings;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
 import java.util.List;

@@ -3,8 +3,6 @@ package io.stanchion.node.peer;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
-import io.stanchion.node.peer.mesh.MeshSettings;
-import io.stanchion.node.peer.mesh.PeerMesh;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.peer.MeshFrame;
 import java.util.List;

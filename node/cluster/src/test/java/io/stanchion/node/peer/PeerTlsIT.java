@@ -7,7 +7,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.security.tls.SharedSecret;
-import io.stanchion.node.peer.server.PeerServer;
 import io.stanchion.proto.peer.PeerGrpc;
 import java.io.IOException;
 import java.util.List;

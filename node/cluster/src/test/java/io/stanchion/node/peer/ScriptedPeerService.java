@@ -1,9 +1,6 @@
 package io.stanchion.node.peer;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.node.peer.server.PeerService;
-import io.stanchion.node.peer.transfer.BackupSource;
-import io.stanchion.node.peer.transfer.CheckpointSender;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.peer.ChangeReply;

@@ -9,7 +9,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.node.peer.mesh.MeshSettings;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.proto.peer.InterestFrame;

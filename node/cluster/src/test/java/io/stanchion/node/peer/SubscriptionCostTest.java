@@ -7,7 +7,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.connection.ClientPort;
 import io.stanchion.gateway.connection.GatewayState;
 import io.stanchion.gateway.connection.NatsSocketHandler;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
@@ -15,9 +15,6 @@ import io.stanchion.gateway.core.router.SubscriptionCost;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.websocket.UpgradeRequest;
 import io.stanchion.gateway.wire.ServerInfo;
-import io.stanchion.node.peer.mesh.AnnouncedInterest;
-import io.stanchion.node.peer.mesh.MeshLink;
-import io.stanchion.node.peer.mesh.PeerInAccount;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.Interest;
 import io.stanchion.testkit.InSuite;
@@ -103,8 +100,8 @@ class SubscriptionCostTest {
                 .router()
                 .onPeerInterest(
                         new PeerInAccount(null, Account.GLOBAL),
-                        MeshLink.subject(interest.getPattern()),
-                        MeshLink.subjectOrNull(interest.getQueueGroup()),
+                        OutboundMeshStream.subject(interest.getPattern()),
+                        OutboundMeshStream.subjectOrNull(interest.getQueueGroup()),
                         Login.of(interest.getUser(), interest.getRestricted()),
                         interest.getCount());
     }

@@ -69,7 +69,7 @@ class BatchingProposerTest {
         try (BatchingProposer log = new BatchingProposer(
                 "a",
                 new TestIncarnation(1),
-                LogSettings.DEFAULTS,
+                BatchSettings.DEFAULTS,
                 submitter,
                 System::nanoTime,
                 (what, cause) -> fault.set(cause))) {

@@ -11,7 +11,7 @@ class LingerTest extends LogFixture {
 
     @BeforeEach
     void useDefaults() {
-        log = newLog(LogSettings.DEFAULTS);
+        log = newLog(BatchSettings.DEFAULTS);
     }
 
     private void publishAs(String... clients) {

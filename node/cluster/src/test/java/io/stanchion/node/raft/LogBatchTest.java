@@ -14,14 +14,14 @@ import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RefusedRecord;
 import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.raftsm.command.batch.BatchApplier;
+import io.stanchion.raftsm.command.BatchApplier;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What becomes one command, and what must not. */
 class LogBatchTest {
-    private static final LogSettings SETTINGS = new LogSettings(1_000, 4, 3, 0, 1 << 20, 25_000, false);
+    private static final BatchSettings SETTINGS = new BatchSettings(1_000, 4, 3, 0, 1 << 20, 25_000, false);
 
     private final LogBatch batch = new LogBatch();
 

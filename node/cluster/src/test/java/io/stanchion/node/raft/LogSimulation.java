@@ -26,7 +26,7 @@ final class LogSimulation {
     private final SplittableRandom random;
     final FaultyCluster cluster;
     private final BatchingProposer log;
-    private final LogSettings settings;
+    private final BatchSettings settings;
 
     /** Nothing is ever refused, so everything must be applied. */
     private final boolean waitsForever;
@@ -58,13 +58,13 @@ final class LogSimulation {
         random = new SplittableRandom(seed);
         cluster = new FaultyCluster(random.split());
         waitsForever = random.nextBoolean();
-        settings = new LogSettings(
+        settings = new BatchSettings(
                 random.nextInt(100, 1_000),
                 random.nextInt(1, 12),
-                random.nextInt(1, LogSettings.BATCHES_IN_FLIGHT_LIMIT + 1),
+                random.nextInt(1, BatchSettings.BATCHES_IN_FLIGHT_LIMIT + 1),
                 random.nextBoolean() ? 0 : random.nextInt(2_000),
                 random.nextInt(500, 5_000),
-                waitsForever ? Integer.MAX_VALUE : LogSettings.DEFAULTS.parkedMillisMax(),
+                waitsForever ? Integer.MAX_VALUE : BatchSettings.DEFAULTS.parkedMillisMax(),
                 false);
         log = new BatchingProposer(
                 "a", new TestIncarnation(1), settings, cluster, cluster::now, (what, fault) -> faults.add(fault));

@@ -35,7 +35,7 @@ class OverloadTest extends LogFixture {
 
     @Test
     void shouldSendAConnectWhileLargeMessagesWaitForThoseInFlight() {
-        log = newLog(LogSettings.DEFAULTS);
+        log = newLog(BatchSettings.DEFAULTS);
         for (int i = 0; i < 4; i++) {
             publish("x".repeat(1_000_000));
         }

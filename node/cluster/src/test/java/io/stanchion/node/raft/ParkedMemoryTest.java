@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ParkedMemoryTest extends LogFixture {
     @Test
     void shouldCountTheObjectsOfSmallItems() {
-        log = newLog(new LogSettings(1_000, 10, 3, 0, 1 << 20, 25_000, false));
+        log = newLog(new BatchSettings(1_000, 10, 3, 0, 1 << 20, 25_000, false));
         int count = 0;
         for (; !log.isSaturated(); count++) {
             publish("");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.node.raft.guard.LostCommitsException;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.ReplyProto;
@@ -242,7 +241,7 @@ class ParkingTest extends LogFixture {
 
     @Test
     void shouldAlsoRefuseTheOneThatDidNotFitIntoTheLastBatch() {
-        log = newLog(new LogSettings(1_000, 10, 1, 0, 10_000, 25_000, false));
+        log = newLog(new BatchSettings(1_000, 10, 1, 0, 10_000, 25_000, false));
         TestPublication first = publish("x".repeat(800));
         TestPublication held = publish("y".repeat(800));
         turn();

@@ -1,7 +1,7 @@
 package io.stanchion.node.raft;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.service.Publication;
+import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.stan.MsgProto;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A message that remembers what became of it. */
-public final class TestPublication implements Publication {
+public final class TestPublication implements ChannelPublication {
     public static final String STORED = "stored";
 
     /** {@link #STORED} or the refusal; one of them, if all is well. */

@@ -1,7 +1,7 @@
 package io.stanchion.node.config;
 
 import io.stanchion.gateway.external.ExternalNatsConfig;
-import io.stanchion.gateway.stan.partition.PatternSet;
+import io.stanchion.gateway.stan.partition.PartitionPatterns;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -56,8 +56,8 @@ public record StreamingConfig(
             long inactivityNanosMax,
             List<ChannelLimits> special) {
         /** The channels that match a pattern of {@code special}. */
-        public PatternSet listedChannels() {
-            return PatternSet.of(special.stream().map(ChannelLimits::pattern).toList());
+        public PartitionPatterns listedChannels() {
+            return PartitionPatterns.of(special.stream().map(ChannelLimits::pattern).toList());
         }
     }
 

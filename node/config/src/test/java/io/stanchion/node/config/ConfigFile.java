@@ -2,7 +2,7 @@ package io.stanchion.node.config;
 
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

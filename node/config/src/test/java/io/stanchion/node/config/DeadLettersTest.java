@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

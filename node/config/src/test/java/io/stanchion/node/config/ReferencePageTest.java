@@ -2,7 +2,7 @@ package io.stanchion.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.Settings;

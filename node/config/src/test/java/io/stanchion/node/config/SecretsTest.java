@@ -3,8 +3,8 @@ package io.stanchion.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.external.ExternalNatsConfig;
-import io.stanchion.node.config.compat.UnsupportedSetting;
-import io.stanchion.node.config.compat.UnsupportedSettings;
+import io.stanchion.node.config.settings.UnsupportedSetting;
+import io.stanchion.node.config.settings.UnsupportedSettings;
 import io.stanchion.node.config.security.AccountsType;
 import io.stanchion.node.config.settings.Setting;
 import io.stanchion.node.config.settings.Setting.Section;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.node.config.StreamingConfig.ChannelLimits;
 import io.stanchion.node.config.StreamingConfig.Limits;
-import io.stanchion.node.config.loader.ConfigLoader;
-import io.stanchion.node.config.loader.FlagHelp;
+import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.node.config.settings.FlagHelp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

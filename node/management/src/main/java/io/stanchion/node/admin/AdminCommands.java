@@ -4,8 +4,6 @@ import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.ChannelNames;
-import io.stanchion.node.admin.stream.StreamCommands;
-import io.stanchion.node.admin.stream.StreamInventory;
 import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
 import io.stanchion.proto.QualifiedName;

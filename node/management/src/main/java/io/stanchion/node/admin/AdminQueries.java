@@ -4,8 +4,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.stanchion.node.admin.Inventory.BusyLeaderException;
 import io.stanchion.node.admin.Inventory.NotLeaderException;
-import io.stanchion.node.admin.stream.StreamInventory;
-import io.stanchion.node.admin.stream.StreamQueries;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;

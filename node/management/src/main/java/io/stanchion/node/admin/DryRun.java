@@ -3,7 +3,6 @@ package io.stanchion.node.admin;
 import static io.stanchion.node.admin.ClusterQueries.firstSequence;
 import static io.stanchion.node.admin.HumanFormat.count;
 
-import io.stanchion.node.admin.stream.StreamDryRun;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.ChannelInfo;

@@ -18,7 +18,7 @@ import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
 import io.stanchion.raftsm.model.view.SubscriptionStatus;
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.MessageReader;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

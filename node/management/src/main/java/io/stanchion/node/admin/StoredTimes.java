@@ -2,7 +2,7 @@ package io.stanchion.node.admin;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeRecord;
-import io.stanchion.raftsm.store.codec.MessageReader;
+import io.stanchion.raftsm.store.MessageReader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;

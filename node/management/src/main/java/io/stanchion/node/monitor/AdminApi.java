@@ -4,14 +4,12 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.stanchion.node.admin.json.NamedRequest;
-import io.stanchion.node.admin.json.NamedRequest.BadParameterException;
-import io.stanchion.node.admin.json.NamedRequest.Kind;
-import io.stanchion.node.admin.json.RequestJson;
+import io.stanchion.node.admin.NamedRequest;
+import io.stanchion.node.admin.NamedRequest.BadParameterException;
+import io.stanchion.node.admin.NamedRequest.Kind;
+import io.stanchion.node.admin.RequestJson;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.monitor.ApiAccess.DeniedException;
-import io.stanchion.node.monitor.page.JsonRecords;
-import io.stanchion.node.monitor.page.Page;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.Refused;

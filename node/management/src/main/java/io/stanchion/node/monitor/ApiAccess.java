@@ -7,7 +7,6 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
 import io.stanchion.gateway.wire.NatsWriter;
 import io.stanchion.node.config.AdminConfig;
-import io.stanchion.node.monitor.page.Page;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -19,8 +19,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.gateway.security.tls.ServerTls;
-import io.stanchion.node.monitor.page.NodeInfo;
-import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import java.io.IOException;

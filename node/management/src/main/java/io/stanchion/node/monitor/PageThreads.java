@@ -3,7 +3,6 @@ package io.stanchion.node.monitor;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
-import io.stanchion.node.monitor.page.RequestTarget;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -1,18 +1,6 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.node.monitor.metrics.MetricsPage;
-import io.stanchion.node.monitor.page.AccountPages;
-import io.stanchion.node.monitor.page.AccountStatistics;
-import io.stanchion.node.monitor.page.ConnectionPages;
-import io.stanchion.node.monitor.page.NetworkPages;
-import io.stanchion.node.monitor.page.NodeInfo;
-import io.stanchion.node.monitor.page.NodeView;
-import io.stanchion.node.monitor.page.Page;
-import io.stanchion.node.monitor.page.Query;
-import io.stanchion.node.monitor.page.Query.BadQueryException;
-import io.stanchion.node.monitor.page.RequestTarget;
-import io.stanchion.node.monitor.page.ServerPages;
-import io.stanchion.node.monitor.page.StreamingPages;
+import io.stanchion.node.monitor.Query.BadQueryException;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,5 @@
 package io.stanchion.node.monitor;
 
-import io.stanchion.node.monitor.page.Page;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package io.stanchion.node.resolver;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.stanchion.node.monitor.page.JsonRecords;
+import io.stanchion.node.monitor.JsonRecords;
 import java.util.List;
 
 /** Writes the replies to {@code $SYS.REQ.CLAIMS} requests in the format of nats-server, with the identity of this node. */

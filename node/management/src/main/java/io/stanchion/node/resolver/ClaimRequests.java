@@ -9,7 +9,7 @@ import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.node.admin.HumanFormat;
-import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.node.lifecycle.PeriodicTask;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

@@ -10,7 +10,7 @@ import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.service.RateLimitedLog;
 import io.stanchion.node.config.AccountsConfig;
-import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.node.lifecycle.PeriodicTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

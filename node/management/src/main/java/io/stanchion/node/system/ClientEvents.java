@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.security.User.ConnectionType;
-import io.stanchion.node.monitor.page.JsonPage;
+import io.stanchion.node.monitor.JsonPage;
 import java.io.IOException;
 import java.time.Instant;
 

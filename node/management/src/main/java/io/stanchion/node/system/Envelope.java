@@ -2,9 +2,9 @@ package io.stanchion.node.system;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.stanchion.gateway.core.Nuid;
-import io.stanchion.node.monitor.page.JsonPage;
-import io.stanchion.node.monitor.page.JsonRecords;
-import io.stanchion.node.monitor.page.NodeInfo;
+import io.stanchion.node.monitor.JsonPage;
+import io.stanchion.node.monitor.JsonRecords;
+import io.stanchion.node.monitor.NodeInfo;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;

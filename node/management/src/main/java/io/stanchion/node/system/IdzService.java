@@ -1,7 +1,7 @@
 package io.stanchion.node.system;
 
-import io.stanchion.node.monitor.page.JsonRecords;
-import io.stanchion.node.monitor.page.NodeInfo;
+import io.stanchion.node.monitor.JsonRecords;
+import io.stanchion.node.monitor.NodeInfo;
 
 /** Answers {@code IDZ} with only the names of this node. */
 final class IdzService implements SystemService {

@@ -3,7 +3,7 @@ package io.stanchion.node.system;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.node.audit.AuditLog;
-import io.stanchion.node.monitor.page.NodeView;
+import io.stanchion.node.monitor.NodeView;
 
 /** Disconnects the client or the leaf link with the number {@code cid}. Spokes and most client libraries connect again. */
 final class KickService implements SystemService {

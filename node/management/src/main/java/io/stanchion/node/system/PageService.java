@@ -1,9 +1,9 @@
 package io.stanchion.node.system;
 
 import io.stanchion.node.monitor.Pages;
-import io.stanchion.node.monitor.page.JetStreamPages;
-import io.stanchion.node.monitor.page.JsonPage;
-import io.stanchion.node.monitor.page.Page;
+import io.stanchion.node.monitor.JetStreamPages;
+import io.stanchion.node.monitor.JsonPage;
+import io.stanchion.node.monitor.Page;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.stanchion.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.store.codec.CorruptMessageException;
+import io.stanchion.raftsm.store.CorruptMessageException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

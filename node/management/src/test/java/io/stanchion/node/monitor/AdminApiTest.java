@@ -10,8 +10,6 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.AdminConfig;
-import io.stanchion.node.monitor.page.Page;
-import io.stanchion.node.monitor.page.RequestTarget;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.Refused;

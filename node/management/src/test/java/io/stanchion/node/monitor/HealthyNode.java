@@ -1,20 +1,17 @@
 package io.stanchion.node.monitor;
 
 import io.stanchion.gateway.connection.ConnectionDirectory;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
-import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
-import io.stanchion.node.monitor.page.FaultToleranceStatus;
-import io.stanchion.node.monitor.page.NodeView;
-import io.stanchion.node.monitor.page.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;

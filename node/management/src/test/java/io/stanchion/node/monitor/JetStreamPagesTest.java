@@ -1,6 +1,6 @@
 package io.stanchion.node.monitor;
 
-import static io.stanchion.node.admin.stream.StoredStreams.durable;
+import static io.stanchion.node.admin.StoredStreams.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,9 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
-import io.stanchion.node.admin.stream.StoredStreams;
-import io.stanchion.node.monitor.page.NodeInfo;
-import io.stanchion.node.monitor.page.Page;
+import io.stanchion.node.admin.StoredStreams;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -17,8 +17,6 @@ import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.node.config.AdminConfig;
-import io.stanchion.node.monitor.page.NodeInfo;
-import io.stanchion.node.monitor.page.NodeView;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.io.IOException;

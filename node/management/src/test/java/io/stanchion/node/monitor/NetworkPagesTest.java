@@ -19,7 +19,6 @@ import io.stanchion.gateway.link.status.NetworkStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
-import io.stanchion.node.monitor.page.NodeInfo;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -14,7 +14,6 @@ import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
-import io.stanchion.node.monitor.page.NodeInfo;
 import io.stanchion.proto.admin.AdminReply;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -3,14 +3,14 @@ package io.stanchion.node.monitor;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.DeadLetterStatsRecord;
 import io.stanchion.raftsm.budget.MemoryStatus;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.producer.LinkAssignment;
+import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.Listing;
 import io.stanchion.raftsm.model.view.ReplicaView;
@@ -75,8 +75,8 @@ final class PopulatedReplica implements ReplicaView {
     @Override
     public MemoryStatus memory(int holdersMax) {
         List<MemoryStatus.Holder> holders = List.of(
-                new MemoryStatus.Holder(new Owner("SHOP", "ann", 0), 700),
-                new MemoryStatus.Holder(new Owner("", "", 255), 200));
+                new MemoryStatus.Holder(new BudgetOwner("SHOP", "ann", 0), 700),
+                new MemoryStatus.Holder(new BudgetOwner("", "", 255), 200));
         return new MemoryStatus(new MemoryStatus.Part(900, 1100, holders), new MemoryStatus.Part(0, 400, List.of()));
     }
 

@@ -2,7 +2,6 @@ package io.stanchion.node.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.monitor.page.Page;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -2,7 +2,7 @@ package io.stanchion.node.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.monitor.page.NodeInfo;
+import io.stanchion.node.monitor.NodeInfo;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -24,7 +24,7 @@ import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.monitor.Pages;
 import io.stanchion.node.monitor.PopulatedNode;
-import io.stanchion.node.monitor.page.NodeInfo;
+import io.stanchion.node.monitor.NodeInfo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -7,8 +7,8 @@ import io.stanchion.node.admin.ClientLocator;
 import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.admin.NodeStatusCollector;
 import io.stanchion.node.admin.StoredMessages;
-import io.stanchion.node.admin.stream.StreamInventory;
-import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.admin.StreamInventory;
+import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.delivery.Leadership;
@@ -56,7 +56,7 @@ final class AdminParts {
     }
 
     /** @param condition the health of this node */
-    AdminService newService(ClusterLinks links, AdminCommands adminCommands, Supplier<NodeInfo> condition) {
+    AdminService newService(ClusterPeers links, AdminCommands adminCommands, Supplier<NodeInfo> condition) {
         AdminQueries adminQueries = new AdminQueries(
                 config.streaming().clusterId(),
                 replica.machine().view(),

@@ -15,14 +15,14 @@ import io.stanchion.gateway.service.ExposedChannels;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
-import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.admin.AdminCommands;
 import io.stanchion.node.admin.AdminService;
 import io.stanchion.node.admin.ImportWait;
 import io.stanchion.node.admin.OldServerCheck;
 import io.stanchion.node.calls.CallContext;
 import io.stanchion.node.calls.FollowerAnswers;
-import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.DrainBarrier;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
 import io.stanchion.node.cluster.GroupClock;
@@ -33,21 +33,16 @@ import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.delivery.LeaderContext;
 import io.stanchion.node.delivery.LeaderSettings;
 import io.stanchion.node.delivery.Leadership;
-import io.stanchion.node.delivery.acks.AckForwarder;
-import io.stanchion.node.delivery.deadletter.DeadLetterRules;
-import io.stanchion.node.delivery.time.Clocks;
+import io.stanchion.node.delivery.AckForwarder;
+import io.stanchion.node.delivery.DeadLetterRules;
+import io.stanchion.node.delivery.Clocks;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.raft.ParkedWork;
 import io.stanchion.node.raft.Voters;
 import io.stanchion.node.resolver.AccountResolver;
-import io.stanchion.node.server.external.ClientAccess;
-import io.stanchion.node.server.external.ExternalClientAccess;
-import io.stanchion.node.server.external.LinkedPartitionAccess;
-import io.stanchion.node.server.external.PartitionClaim;
 import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.node.server.jetstream.JetStreamParts;
-import io.stanchion.node.server.lifecycle.CloseStack;
-import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.node.lifecycle.PeriodicTask;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
@@ -122,7 +117,7 @@ final class ClientServices {
             NodeConfig config,
             Path dataDirectory,
             Accounts accounts,
-            ClusterLinks links,
+            ClusterPeers links,
             LocalReplica replica,
             ClusterMember member,
             ReplicaEvents reports,
@@ -205,7 +200,7 @@ final class ClientServices {
         parked.onExempted(gateway::resumePublishers);
     }
 
-    private void keepPublishOrder(ClusterLinks links) {
+    private void keepPublishOrder(ClusterPeers links) {
         DrainBarrier barrier = new DrainBarrier(
                 links,
                 nodeId -> links.stats(nodeId).stopping(),
@@ -219,7 +214,7 @@ final class ClientServices {
     }
 
     private @Nullable JetStreamNode newJetStream(
-            Accounts accounts, ClusterLinks links, ClusterMember member, ReplicaEvents reports) {
+            Accounts accounts, ClusterPeers links, ClusterMember member, ReplicaEvents reports) {
         CallContext calls = new CallContext(
                 config.cluster().nodeId(),
                 links,
@@ -314,7 +309,7 @@ final class ClientServices {
     }
 
     /** @param condition the health of this node */
-    AdminService newAdminService(ClusterLinks links, FeatureLevelUpgrader level, Supplier<NodeInfo> condition) {
+    AdminService newAdminService(ClusterPeers links, FeatureLevelUpgrader level, Supplier<NodeInfo> condition) {
 
         AdminCommands adminCommands = new AdminCommands(
                 replica.log(),

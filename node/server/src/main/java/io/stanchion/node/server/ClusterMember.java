@@ -4,34 +4,33 @@ import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.admin.AdminService;
 import io.stanchion.node.cluster.AdminAddressFile;
-import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.ClusterMemoryBudget;
 import io.stanchion.node.cluster.DiskAlarm;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.cluster.MembershipTask;
-import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.cluster.OtherVoters;
 import io.stanchion.node.cluster.PeerRequestHandler;
 import io.stanchion.node.cluster.Quarantine;
 import io.stanchion.node.cluster.QuarantinedException;
 import io.stanchion.node.cluster.QuorumMonitor;
 import io.stanchion.node.cluster.discovery.Discovery;
-import io.stanchion.node.cluster.leader.LatencyMonitor;
-import io.stanchion.node.cluster.membership.ConfiguredMembers;
-import io.stanchion.node.cluster.membership.Membership;
-import io.stanchion.node.cluster.membership.PeerWatermarks;
+import io.stanchion.node.cluster.LatencyMonitor;
+import io.stanchion.node.cluster.ConfiguredMembers;
+import io.stanchion.node.cluster.Membership;
+import io.stanchion.node.cluster.PeerWatermarks;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.digest.ReplicaComparison;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.peer.WallClock;
-import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import io.stanchion.node.storage.Scrubber;
-import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.node.lifecycle.PeriodicTask;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.time.Instant;
@@ -53,7 +52,7 @@ final class ClusterMember {
 
     private final NodeConfig config;
     private final DataDirectory data;
-    private final ClusterLinks links;
+    private final ClusterPeers links;
     private final LocalReplica replica;
     private final NodeEvents events;
     private final ScheduledExecutorService timers;
@@ -75,7 +74,7 @@ final class ClusterMember {
     ClusterMember(
             NodeConfig config,
             NodeStorage storage,
-            ClusterLinks links,
+            ClusterPeers links,
             LocalReplica replica,
             ReplicaEvents replicaEvents,
             NodeEvents events,

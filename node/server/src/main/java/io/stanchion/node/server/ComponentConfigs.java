@@ -1,18 +1,18 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
-import io.stanchion.node.cluster.membership.ConfiguredMembers;
+import io.stanchion.node.cluster.ConfiguredMembers;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
 import io.stanchion.node.config.StreamingConfig;
 import io.stanchion.node.delivery.LeaderSettings;
-import io.stanchion.node.delivery.deadletter.DeadLetterRules;
-import io.stanchion.node.monitor.page.NodeInfo;
-import io.stanchion.node.raft.LogSettings;
+import io.stanchion.node.delivery.DeadLetterRules;
+import io.stanchion.node.monitor.NodeInfo;
+import io.stanchion.node.raft.BatchSettings;
 import io.stanchion.node.raft.RaftSettings;
 import io.stanchion.proto.command.ChannelLimitsProto;
 import io.stanchion.proto.command.SettingsProto;
@@ -27,15 +27,15 @@ final class ComponentConfigs {
 
     private ComponentConfigs() {}
 
-    static LogSettings log(NodeConfig config) {
+    static BatchSettings log(NodeConfig config) {
         StreamingConfig.LogBudget log = config.streaming().log();
-        return new LogSettings(
+        return new BatchSettings(
                 Math.toIntExact(log.batchBytesMax()),
                 log.batchCommandsMax(),
                 log.batchesInFlightMax(),
-                LogSettings.DEFAULTS.pipelinedBytesMin(),
+                BatchSettings.DEFAULTS.pipelinedBytesMin(),
                 log.parkedBytesMax(),
-                LogSettings.DEFAULTS.parkedMillisMax(),
+                BatchSettings.DEFAULTS.parkedMillisMax(),
                 config.streaming().external().isOn());
     }
 

@@ -2,14 +2,12 @@ package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
-import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.monitor.MonitorServer;
-import io.stanchion.node.monitor.page.FaultToleranceStatus;
-import io.stanchion.node.monitor.page.FaultToleranceStatus.State;
-import io.stanchion.node.monitor.page.NodeInfo;
-import io.stanchion.node.server.ft.Activation;
-import io.stanchion.node.server.lifecycle.CloseStack;
+import io.stanchion.node.monitor.FaultToleranceStatus;
+import io.stanchion.node.monitor.FaultToleranceStatus.State;
+import io.stanchion.node.monitor.NodeInfo;
 import io.stanchion.node.storage.StoreLock;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.Refused;
@@ -29,9 +27,9 @@ final class FaultTolerance {
     private final CloseStack standbyMonitor = new CloseStack();
 
     /** Null unless the members share a store. */
-    private final @Nullable Activation activation;
+    private final @Nullable StandbyActivation activation;
 
-    private FaultTolerance(boolean isOn, @Nullable Activation activation) {
+    private FaultTolerance(boolean isOn, @Nullable StandbyActivation activation) {
         this.isOn = isOn;
         this.activation = activation;
     }
@@ -52,7 +50,7 @@ final class FaultTolerance {
         if (!config.faultTolerance().hasStandbys()) {
             return new FaultTolerance(config.faultTolerance().isOn(), null);
         }
-        Activation activation = Activation.open(config, serverId, databaseLock, events, closeStack);
+        StandbyActivation activation = StandbyActivation.open(config, serverId, databaseLock, events, closeStack);
         FaultTolerance group = new FaultTolerance(true, activation);
         closeStack.add(STANDBY_MONITOR, group.standbyMonitor);
         if (config.monitor().isOn()) {
@@ -62,7 +60,7 @@ final class FaultTolerance {
         return group;
     }
 
-    private void startMonitor(NodeConfig config, String serverId, Activation waiting) throws IOException {
+    private void startMonitor(NodeConfig config, String serverId, StandbyActivation waiting) throws IOException {
         NatsServer gateway = standbyMonitor.add(
                 "gateway of the standby",
                 NatsServer.withoutClients(

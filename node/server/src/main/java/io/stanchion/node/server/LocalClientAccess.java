@@ -1,8 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.stan.StanService;
-import io.stanchion.gateway.stan.partition.PatternSet;
-import io.stanchion.node.server.external.ClientAccess;
+import io.stanchion.gateway.stan.partition.PartitionPatterns;
 import io.stanchion.proto.QualifiedName;
 import java.util.Map;
 import java.util.Set;
@@ -84,7 +83,7 @@ final class LocalClientAccess implements ClientAccess {
     public void onNotLeader() {}
 
     @Override
-    public void onChannelsListed(PatternSet channels) {}
+    public void onChannelsListed(PartitionPatterns channels) {}
 
     @Override
     public boolean mayBeginTerm() {

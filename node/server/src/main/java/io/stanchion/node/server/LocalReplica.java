@@ -1,16 +1,14 @@
 package io.stanchion.node.server;
 
 import io.stanchion.node.admin.ImportWait;
-import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.GroupClock;
 import io.stanchion.node.cluster.GuardedCheckpoints;
-import io.stanchion.node.cluster.leader.RaftAdmin;
+import io.stanchion.node.cluster.RaftAdmin;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.raft.BatchSubmitter;
 import io.stanchion.node.raft.BatchingProposer;
 import io.stanchion.node.raft.RaftNode;
-import io.stanchion.node.server.lifecycle.CloseStack;
-import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.raftsm.ratis.LogBudget;
@@ -42,7 +40,7 @@ record LocalReplica(
 
     /** Builds all components without starting them. */
     static LocalReplica build(
-            NodeConfig config, NodeStorage storage, ClusterLinks links, ReplicaEvents reports, CloseStack closeStack) {
+            NodeConfig config, NodeStorage storage, ClusterPeers links, ReplicaEvents reports, CloseStack closeStack) {
 
         LogBudget allowed = new LogBudget(
                         config.streaming().log().diskBytes(), SNAPSHOT_ENTRIES_MAX, SNAPSHOT_INTERVAL_NANOS)

@@ -2,7 +2,7 @@ package io.stanchion.node.server;
 
 import io.stanchion.gateway.service.LatencyHistogram;
 import io.stanchion.gateway.service.MessageCounters;
-import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.config.Program;
 import io.stanchion.proto.admin.LatencyInfo;

@@ -3,8 +3,6 @@ package io.stanchion.node.server;
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
-import io.stanchion.node.server.lifecycle.CloseStack;
-import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.DiskSpaceMonitor;

@@ -5,14 +5,12 @@ import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.StanSubjects;
-import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.partition.Partition;
 import io.stanchion.gateway.stan.partition.SessionDirectory;
-import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
-import io.stanchion.node.server.external.PartitionClaim;
-import io.stanchion.node.server.lifecycle.CloseStack;
 import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import java.io.IOException;
@@ -29,14 +27,14 @@ final class PartitionNode implements PartitionClaim.Node {
     private static final Logger log = LoggerFactory.getLogger(PartitionNode.class);
     private static final char SEPARATOR = '@';
 
-    private final ClusterLinks links;
+    private final ClusterPeers links;
     private final LocalReplica replica;
     private final ClusterMember member;
     private final StanCounters counters;
     private final String serverId;
 
     PartitionNode(
-            NodeConfig config, ClusterLinks links, LocalReplica replica, ClusterMember member, StanCounters counters) {
+            NodeConfig config, ClusterPeers links, LocalReplica replica, ClusterMember member, StanCounters counters) {
         this.links = links;
         this.replica = replica;
         this.member = member;

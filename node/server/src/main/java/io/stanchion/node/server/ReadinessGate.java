@@ -2,13 +2,11 @@ package io.stanchion.node.server;
 
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.node.admin.ImportWait;
-import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.HealthCheck;
-import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.raft.RaftNode;
-import io.stanchion.node.server.external.LinkedPartitionAccess;
-import io.stanchion.node.server.link.NodeLinks;
-import io.stanchion.node.task.PeriodicTask;
+import io.stanchion.node.lifecycle.PeriodicTask;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,7 +48,7 @@ final class ReadinessGate {
     private static final long FEATURES_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HealthCheck healthCheck;
-    private final ClusterLinks links;
+    private final ClusterPeers links;
     private final RaftNode raft;
     private final ImportWait importWait;
     private final ClientServices clients;
@@ -70,7 +68,7 @@ final class ReadinessGate {
     /** @param onOpen called when the port has opened */
     ReadinessGate(
             HealthCheck healthCheck,
-            ClusterLinks links,
+            ClusterPeers links,
             LocalReplica replica,
             ClientServices clients,
             NodeLinks serverLinks,

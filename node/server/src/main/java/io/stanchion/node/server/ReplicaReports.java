@@ -1,10 +1,10 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.cluster.ClusterLinks;
-import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.cluster.ClusterPeers;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.cluster.Quarantine;
 import io.stanchion.node.digest.ReplicaComparison;
-import io.stanchion.node.raft.guard.LostCommitsException;
+import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 record ReplicaReports(
         boolean isStandalone,
         LocalReplica replica,
-        ClusterLinks links,
+        ClusterPeers links,
         Quarantine quarantine,
         ReplicaComparison comparison,
         NodeEvents events,

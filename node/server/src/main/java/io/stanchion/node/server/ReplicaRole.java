@@ -3,9 +3,6 @@ package io.stanchion.node.server;
 import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.raft.BatchingProposer;
-import io.stanchion.node.server.external.ClientAccess;
-import io.stanchion.node.server.ft.Activation;
-import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.raftsm.effect.Effect;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,7 +51,7 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
         if (lines.isClustered()) {
             log.info("STREAM: finished leader promotion actions");
         }
-        lines.onRole(Activation.ACTIVE_LINE);
+        lines.onRole(StandbyActivation.ACTIVE_LINE);
         isPromoted = true;
         notifyReady();
     }
@@ -94,7 +91,7 @@ final class ReplicaRole implements ReplicaEvents.RoleObserver {
         database.onNotLeader();
         if (wasLeading) {
             log.info("STREAM: finished leader stepdown actions");
-            lines.onRole(Activation.STANDBY_LINE);
+            lines.onRole(StandbyActivation.STANDBY_LINE);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.stanchion.node.server;
 
-import io.stanchion.gateway.stan.logging.SubscriptionNames;
+import io.stanchion.gateway.stan.SubscriptionNames;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SubscriptionStatus;
 import java.util.function.Supplier;

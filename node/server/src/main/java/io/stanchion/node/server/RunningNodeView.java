@@ -1,7 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.connection.ConnectionDirectory;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
@@ -13,18 +13,17 @@ import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
-import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.admin.Inventory;
-import io.stanchion.node.admin.stream.StreamInventory;
-import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.admin.StreamInventory;
+import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
-import io.stanchion.node.monitor.page.FaultToleranceStatus;
-import io.stanchion.node.monitor.page.NodeView;
-import io.stanchion.node.monitor.page.SqlStatus;
+import io.stanchion.node.monitor.FaultToleranceStatus;
+import io.stanchion.node.monitor.NodeView;
+import io.stanchion.node.monitor.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
-import io.stanchion.node.server.link.NodeLinks;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import java.time.Instant;
@@ -40,7 +39,7 @@ record RunningNodeView(
         LocalReplica local,
         ClusterMember member,
         ClientServices clients,
-        ClusterLinks links,
+        ClusterPeers links,
         NodeLinks serverLinks,
         FaultTolerance group,
         DirectorySize raftLogSize,

@@ -6,24 +6,18 @@ import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.node.admin.AdminService;
 import io.stanchion.node.admin.NodeRequests;
-import io.stanchion.node.cluster.ClusterLinks;
+import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.HealthCheck;
-import io.stanchion.node.cluster.ListenAddresses;
-import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.lifecycle.ListenAddresses;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.cluster.Quarantine;
-import io.stanchion.node.cluster.link.LinkAssigner;
+import io.stanchion.node.cluster.LinkAssigner;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.monitor.MonitorServer;
 import io.stanchion.node.monitor.Pages;
-import io.stanchion.node.monitor.page.NodeInfo;
-import io.stanchion.node.monitor.page.NodeView;
+import io.stanchion.node.monitor.NodeInfo;
+import io.stanchion.node.monitor.NodeView;
 import io.stanchion.node.peer.AdminCalls;
-import io.stanchion.node.server.certificate.CertificateReloader;
-import io.stanchion.node.server.lifecycle.CloseStack;
-import io.stanchion.node.server.lifecycle.DrainDeadline;
-import io.stanchion.node.server.lifecycle.GracefulShutdown;
-import io.stanchion.node.server.link.NodeLinks;
-import io.stanchion.node.server.sql.NodeDatabase;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.node.system.SystemServices;
@@ -54,7 +48,7 @@ public final class StanchionNode implements AutoCloseable {
     private final StartupBanner lines;
     private final FaultTolerance group;
     private final NodeStorage storage;
-    private final ClusterLinks links;
+    private final ClusterPeers links;
     private final ScheduledExecutorService timers;
     private final CertificateReloader certificates;
     private final LocalReplica replica;
@@ -108,7 +102,7 @@ public final class StanchionNode implements AutoCloseable {
         ReplicaEvents reports =
                 new ReplicaEvents(group::guardWrite, storage.data().marks());
         storage.data().marks().onSyncFailure(reports::onFault);
-        this.links = new ClusterLinks(config, accounts, storage.data().incarnation());
+        this.links = new ClusterPeers(config, accounts, storage.data().incarnation());
 
         this.replica = LocalReplica.build(config, storage, links, reports, closeStack);
         this.member = new ClusterMember(config, storage, links, replica, reports, events, timers, closeStack);

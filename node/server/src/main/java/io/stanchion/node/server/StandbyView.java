@@ -1,7 +1,7 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.connection.ConnectionDirectory;
-import io.stanchion.gateway.connection.limits.ConnectionLimits;
+import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ClientAddresses;
@@ -9,15 +9,14 @@ import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.ServerTls;
-import io.stanchion.gateway.stan.metrics.StanCounters;
+import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.admin.Inventory;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
-import io.stanchion.node.monitor.page.FaultToleranceStatus;
-import io.stanchion.node.monitor.page.NodeView;
-import io.stanchion.node.monitor.page.SqlStatus;
+import io.stanchion.node.monitor.FaultToleranceStatus;
+import io.stanchion.node.monitor.NodeView;
+import io.stanchion.node.monitor.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
-import io.stanchion.node.server.ft.Activation;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.ratis.ReplicaReader;
 import java.time.Instant;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param server a gateway without a port, for the configured limits and certificates
  */
-record StandbyView(Activation activation, NatsServer server, AdminConfig admin, Instant configLoadTime)
+record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig admin, Instant configLoadTime)
         implements NodeView {
     @Override
     public String notReadyReason() {

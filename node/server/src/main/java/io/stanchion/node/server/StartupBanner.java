@@ -2,7 +2,6 @@ package io.stanchion.node.server;
 
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.NodeConfig.Store;
-import io.stanchion.node.server.ft.Activation;
 import io.stanchion.node.storage.DataDirectory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -39,7 +38,7 @@ final class StartupBanner {
                     "STREAM: Cluster Log Path: {}",
                     DataDirectory.logIn(config.streaming().directory()));
         }
-        onRole(Activation.STANDBY_LINE);
+        onRole(StandbyActivation.STANDBY_LINE);
         log.info("STREAM: Recovering the state...");
     }
 

@@ -10,7 +10,7 @@ import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.HandshakeRules;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

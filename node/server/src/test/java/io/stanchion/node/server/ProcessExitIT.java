@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;

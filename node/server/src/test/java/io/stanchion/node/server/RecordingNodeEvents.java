@@ -1,7 +1,7 @@
 package io.stanchion.node.server;
 
-import io.stanchion.node.cluster.ListenAddresses;
-import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.lifecycle.ListenAddresses;
+import io.stanchion.node.lifecycle.NodeEvents;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ImportDurableProto;
 import io.stanchion.proto.filestore.SubState;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.function.Consumer;
 
 /**

@@ -42,14 +42,14 @@ final class Drivers {
      *
      * @throws SQLException if there is none
      */
-    synchronized Driver find(Dialect dialect, List<JdbcTarget> targets) throws SQLException {
+    synchronized Driver find(SqlDialect dialect, List<JdbcTarget> targets) throws SQLException {
         Driver known = among(loaded, targets);
         if (known == null) {
             load();
             known = among(loaded, targets);
         }
         if (known == null) {
-            String jar = dialect == Dialect.MYSQL
+            String jar = dialect == SqlDialect.MYSQL
                     ? "MariaDB Connector/J (mariadb-java-client-*.jar), which also serves MySQL,"
                     : "PostgreSQL's driver (postgresql-*.jar)";
             throw new SQLException("there is no JDBC driver for it; put " + jar + " into " + directory

@@ -97,7 +97,7 @@ final class MySqlSource {
         targets.add(new JdbcTarget("jdbc:mysql://" + location, properties)
                 .with("sslMode", tls.inMySql)
                 .with("rewriteBatchedStatements", "true"));
-        return new SqlSource(Dialect.MYSQL, "mysql://" + user + "@" + location, targets);
+        return new SqlSource(SqlDialect.MYSQL, "mysql://" + user + "@" + location, targets);
     }
 
     private static String address(String text) {

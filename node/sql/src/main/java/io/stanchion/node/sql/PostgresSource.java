@@ -118,7 +118,7 @@ final class PostgresSource {
         translateServerParameters(properties);
         String url = "jdbc:postgresql://" + address + "/" + URLEncoder.encode(database, StandardCharsets.UTF_8);
         return new SqlSource(
-                Dialect.POSTGRES,
+                SqlDialect.POSTGRES,
                 "postgres://" + user + "@" + address + "/" + database,
                 List.of(new JdbcTarget(url, properties)));
     }

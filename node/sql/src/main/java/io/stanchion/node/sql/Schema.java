@@ -69,8 +69,8 @@ public final class Schema {
         }
 
         /** MySQL indexes only a prefix of long texts, and by default ignores their case. */
-        List<String> statements(Dialect dialect) {
-            boolean isMySql = dialect == Dialect.MYSQL;
+        List<String> statements(SqlDialect dialect) {
+            boolean isMySql = dialect == SqlDialect.MYSQL;
             String prefix = isMySql ? "(256)" : "";
             String primaryKey =
                     key.isEmpty() ? "" : ", PRIMARY KEY (" + key + (name.equals("Clients") ? prefix : "") + ")";
@@ -95,7 +95,7 @@ public final class Schema {
     }
 
     /** The statements that create all tables. */
-    public static List<String> statements(Dialect dialect) {
+    public static List<String> statements(SqlDialect dialect) {
         return TABLES.stream()
                 .flatMap(table -> table.statements(dialect).stream())
                 .toList();
@@ -194,7 +194,7 @@ public final class Schema {
 
     /** The size of the largest encoded message that the database stores. MySQL may cut off a larger one without an error. */
     public long messageBytesMax() throws SQLException {
-        if (source.dialect() == Dialect.POSTGRES) {
+        if (source.dialect() == SqlDialect.POSTGRES) {
             return POSTGRES_BYTES_MAX;
         }
         long column = number("SELECT MIN(character_octet_length) FROM information_schema.columns"

@@ -19,13 +19,13 @@ public final class SqlSource {
             Pattern.compile("jdbc:(postgresql|mariadb|mysql):(?://[\\w.:,\\[\\]-]*/[\\w-]*(?=\\?|$))?");
     private static final Pattern JDBC_PASSWORD = Pattern.compile("(?i)[?&](password)=([^&]*)");
 
-    private final Dialect dialect;
+    private final SqlDialect dialect;
     private final String name;
 
     /** Alternatives, for different drivers or in case the server has no TLS. */
     private final List<JdbcTarget> targets;
 
-    SqlSource(Dialect dialect, String name, List<JdbcTarget> targets) {
+    SqlSource(SqlDialect dialect, String name, List<JdbcTarget> targets) {
         this.dialect = dialect;
         this.name = name;
         this.targets = List.copyOf(targets);
@@ -42,28 +42,28 @@ public final class SqlSource {
     }
 
     static SqlSource parse(String driver, String source, Map<String, String> environment) {
-        Dialect dialect = driver.isEmpty() ? infer(source) : Dialect.ofDriver(driver);
+        SqlDialect dialect = driver.isEmpty() ? infer(source) : SqlDialect.ofDriver(driver);
         if (source.startsWith("jdbc:")) {
             return ofJdbcUrl(dialect, source);
         }
-        return dialect == Dialect.POSTGRES ? PostgresSource.parse(source, environment) : MySqlSource.parse(source);
+        return dialect == SqlDialect.POSTGRES ? PostgresSource.parse(source, environment) : MySqlSource.parse(source);
     }
 
-    private static Dialect infer(String source) {
+    private static SqlDialect infer(String source) {
         if (source.startsWith("jdbc:")) {
-            return source.startsWith("jdbc:postgresql:") ? Dialect.POSTGRES : Dialect.MYSQL;
+            return source.startsWith("jdbc:postgresql:") ? SqlDialect.POSTGRES : SqlDialect.MYSQL;
         }
         boolean isOfPostgres = PostgresSource.isUrl(source) || source.matches("(?s)\\w+\\s*=.*") || source.isEmpty();
-        return isOfPostgres ? Dialect.POSTGRES : Dialect.MYSQL;
+        return isOfPostgres ? SqlDialect.POSTGRES : SqlDialect.MYSQL;
     }
 
     /** The password becomes a property, because drivers quote the URL in errors. */
-    private static SqlSource ofJdbcUrl(Dialect dialect, String url) {
+    private static SqlSource ofJdbcUrl(SqlDialect dialect, String url) {
         Matcher start = JDBC_URL.matcher(url);
         if (!start.lookingAt() || infer(url) != dialect) {
             throw new IllegalArgumentException(
                     "the JDBC URL is not for the driver " + dialect.driver() + "; it must begin with "
-                            + (dialect == Dialect.POSTGRES ? "jdbc:postgresql:" : "jdbc:mariadb: or jdbc:mysql:"));
+                            + (dialect == SqlDialect.POSTGRES ? "jdbc:postgresql:" : "jdbc:mariadb: or jdbc:mysql:"));
         }
         Matcher password = JDBC_PASSWORD.matcher(url);
         JdbcTarget target = new JdbcTarget(url, Map.of());
@@ -76,7 +76,7 @@ public final class SqlSource {
         return new SqlSource(dialect, start.group(), List.of(target));
     }
 
-    public Dialect dialect() {
+    public SqlDialect dialect() {
         return dialect;
     }
 
@@ -136,7 +136,7 @@ public final class SqlSource {
     private String remedy(SQLException failure) {
         String state = Objects.requireNonNullElse(failure.getSQLState(), "");
         if (lacksTls(failure)) {
-            return "; turn TLS on there, or write " + (dialect == Dialect.POSTGRES ? "sslmode=disable" : "tls=false");
+            return "; turn TLS on there, or write " + (dialect == SqlDialect.POSTGRES ? "sslmode=disable" : "tls=false");
         } else if (state.startsWith("28")) {
             return "; check user and password in the source";
         } else if (state.equals("3D000") || state.equals("42000")) {

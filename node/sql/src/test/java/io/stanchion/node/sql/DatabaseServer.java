@@ -25,9 +25,9 @@ public final class DatabaseServer implements AutoCloseable {
     static final String PASSWORD = "s3cr@t/:+pw";
 
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
-    private static final Map<Dialect, DatabaseServer> SHARED = new EnumMap<>(Dialect.class);
+    private static final Map<SqlDialect, DatabaseServer> SHARED = new EnumMap<>(SqlDialect.class);
 
-    private final Dialect dialect;
+    private final SqlDialect dialect;
     private final int port = LoopbackPorts.free(1);
     private final Path directory = Files.createTempDirectory("stanchion-database-");
     private final Path data = directory.resolve("data");
@@ -35,13 +35,13 @@ public final class DatabaseServer implements AutoCloseable {
     private final AtomicInteger databases = new AtomicInteger();
     private @Nullable ChildProcess process;
 
-    private DatabaseServer(Dialect dialect, List<String> options) throws IOException {
+    private DatabaseServer(SqlDialect dialect, List<String> options) throws IOException {
         this.dialect = dialect;
         this.options = options;
     }
 
     /** Starts a server of its own, with further arguments. */
-    public static DatabaseServer start(Dialect dialect, String... options) throws IOException, InterruptedException {
+    public static DatabaseServer start(SqlDialect dialect, String... options) throws IOException, InterruptedException {
         DatabaseServer server = new DatabaseServer(dialect, List.of(options));
         boolean isRunning = false;
         try {
@@ -57,7 +57,7 @@ public final class DatabaseServer implements AutoCloseable {
     }
 
     /** The server that all tests of this JVM use. It ends with the JVM. */
-    static synchronized DatabaseServer shared(Dialect dialect) throws IOException, InterruptedException {
+    static synchronized DatabaseServer shared(SqlDialect dialect) throws IOException, InterruptedException {
         if (!SHARED.containsKey(dialect)) {
             DatabaseServer server = start(dialect);
             Runtime.getRuntime().addShutdownHook(new Thread(server::close));
@@ -67,7 +67,7 @@ public final class DatabaseServer implements AutoCloseable {
     }
 
     private void initialize() throws IOException, InterruptedException {
-        if (dialect == Dialect.MYSQL) {
+        if (dialect == SqlDialect.MYSQL) {
             Files.createDirectory(data); // without system tables, which take seconds to create
             return;
         }
@@ -92,7 +92,7 @@ public final class DatabaseServer implements AutoCloseable {
     }
 
     private ProcessBuilder command() throws IOException {
-        if (dialect == Dialect.POSTGRES) {
+        if (dialect == SqlDialect.POSTGRES) {
             ProcessBuilder command = postgres("postgres");
             command.command()
                     .addAll(List.of("-h", "127.0.0.1", "-p", "" + port, "-k", "", "-c", "shared_buffers=32MB"));
@@ -117,7 +117,7 @@ public final class DatabaseServer implements AutoCloseable {
         command.command().addAll(options);
         ChildProcess started = new ChildProcess(command);
         process = started;
-        started.awaitOutput(dialect == Dialect.POSTGRES ? "ready to accept connections" : "ready for connections");
+        started.awaitOutput(dialect == SqlDialect.POSTGRES ? "ready to accept connections" : "ready for connections");
     }
 
     /** Ends the server with all connections. PostgreSQL ends as in a crash; MariaDB could not recover before its first checkpoint. */
@@ -126,7 +126,7 @@ public final class DatabaseServer implements AutoCloseable {
         process = null;
         if (running != null) {
             if (running.isAlive()) {
-                Signals.send(dialect == Dialect.POSTGRES ? "QUIT" : "TERM", running.pid());
+                Signals.send(dialect == SqlDialect.POSTGRES ? "QUIT" : "TERM", running.pid());
             }
             running.close();
         }
@@ -135,7 +135,7 @@ public final class DatabaseServer implements AutoCloseable {
     /** Creates a database without tables. */
     public TestDatabase newDatabase() throws SQLException {
         String name = "test" + databases.incrementAndGet();
-        new TestDatabase(dialect, port, dialect == Dialect.POSTGRES ? "postgres" : "information_schema")
+        new TestDatabase(dialect, port, dialect == SqlDialect.POSTGRES ? "postgres" : "information_schema")
                 .execute("CREATE DATABASE " + name);
         return new TestDatabase(dialect, port, name);
     }

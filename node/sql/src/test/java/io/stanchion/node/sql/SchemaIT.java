@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SchemaIT {
     @ParameterizedTest
     @EnumSource
-    void shouldNameWhatIsMissingAndCreateIt(Dialect dialect) throws Exception {
+    void shouldNameWhatIsMissingAndCreateIt(SqlDialect dialect) throws Exception {
         TestDatabase database = TestDatabase.create(dialect);
         try (Connection connection = database.sqlSource().connect()) {
             Schema schema = new Schema(database.sqlSource(), connection);
@@ -33,13 +33,13 @@ class SchemaIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldExplainWhyItCannotConnect(Dialect dialect) throws Exception {
+    void shouldExplainWhyItCannotConnect(SqlDialect dialect) throws Exception {
         TestDatabase database = TestDatabase.create(dialect);
         String source = database.source();
 
         assertRefused(source.replace(database.name(), "missing"), "create the database");
         assertRefused(source.replace("" + database.port(), "" + LoopbackPorts.free(1)), "check that the database runs");
-        if (dialect == Dialect.POSTGRES) {
+        if (dialect == SqlDialect.POSTGRES) {
             assertRefused(source.replace("user=stan", "user=other"), "check user and password");
             assertRefused(source.replace("sslmode=disable", ""), "write sslmode=disable");
         } else {

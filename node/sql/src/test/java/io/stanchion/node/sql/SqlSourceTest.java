@@ -106,7 +106,7 @@ class SqlSourceTest {
                 .getCodeSource()
                 .getLocation();
         Files.copy(Path.of(jar.toURI()), directory.resolve("driver.jar"));
-        assertThat(drivers.find(Dialect.MYSQL, source.targets()).getClass().getName())
+        assertThat(drivers.find(SqlDialect.MYSQL, source.targets()).getClass().getName())
                 .isEqualTo("org.mariadb.jdbc.Driver");
     }
 }

@@ -7,11 +7,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /** One database of a {@link DatabaseServer}. MariaDB accepts any password. */
-public record TestDatabase(Dialect dialect, int port, String name) implements AutoCloseable {
+public record TestDatabase(SqlDialect dialect, int port, String name) implements AutoCloseable {
     public static final String PASSWORD = DatabaseServer.PASSWORD;
 
     /** Creates a database without tables, on a server that all tests of this JVM share. */
-    public static TestDatabase create(Dialect dialect) throws IOException, InterruptedException, SQLException {
+    public static TestDatabase create(SqlDialect dialect) throws IOException, InterruptedException, SQLException {
         return DatabaseServer.shared(dialect).newDatabase();
     }
 
@@ -22,7 +22,7 @@ public record TestDatabase(Dialect dialect, int port, String name) implements Au
 
     /** The setting {@code source}, which nats-streaming-server understands too. */
     public String source() {
-        return dialect == Dialect.POSTGRES
+        return dialect == SqlDialect.POSTGRES
                 ? "host=127.0.0.1 port=%d dbname=%s user=%s password=%s sslmode=disable"
                         .formatted(port, name, DatabaseServer.USER, PASSWORD)
                 : "%s:%s@tcp(127.0.0.1:%d)/%s".formatted(DatabaseServer.USER, PASSWORD, port, name);

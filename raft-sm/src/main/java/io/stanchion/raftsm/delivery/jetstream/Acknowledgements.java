@@ -5,10 +5,10 @@ import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.delivery.OnDemandMember;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.Span;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +25,7 @@ final class Acknowledgements {
     private final OnDemandMember member;
     private final Redeliveries redeliveries;
     private final ConsumerSequences sequences;
-    private final Advisories advisories;
+    private final ConsumerAdvisories advisories;
     private final boolean isCumulative;
     private final boolean isExplicit;
 
@@ -41,7 +41,7 @@ final class Acknowledgements {
             ConsumerConfig config,
             Redeliveries redeliveries,
             ConsumerSequences sequences,
-            Advisories advisories) {
+            ConsumerAdvisories advisories) {
         this.member = member;
         this.redeliveries = redeliveries;
         this.sequences = sequences;

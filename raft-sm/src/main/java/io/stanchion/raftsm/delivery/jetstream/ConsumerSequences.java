@@ -1,9 +1,9 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.jetstream.JetStreamProgress;
-import io.stanchion.raftsm.delivery.pending.DeliveryReservation;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.DeliveryReservation;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.Span;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -2,9 +2,9 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.OnDemandMember;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Drops the pending and exhausted messages of a JetStream member when the stream deletes them. Owned by the leader's thread. */
 record DeletedMessages(
-        OnDemandMember member, PendingMessages exhausted, ConsumerSequences sequences, Advisories advisories) {
+        OnDemandMember member, PendingMessages exhausted, ConsumerSequences sequences, ConsumerAdvisories advisories) {
 
     void onStreamChanged(StreamChange change) {
         if (!member.pending().isEmpty()) {

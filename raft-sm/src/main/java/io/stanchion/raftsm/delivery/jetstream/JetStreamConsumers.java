@@ -9,10 +9,10 @@ import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.OnDemandMember;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.StreamChange;
@@ -43,12 +43,12 @@ public final class JetStreamConsumers {
     private final long term;
     private final LongSupplier logNanos;
     private final JetStreamSink sink;
-    private final Map<Long, JetStreamDemand> byId = new HashMap<>();
+    private final Map<Long, JetStreamConsumer> byId = new HashMap<>();
 
     /** The members of each stream by name. Both maps have the same values, and none is empty. */
-    private final Map<StreamName, NavigableMap<String, JetStreamDemand>> byStream = new HashMap<>();
+    private final Map<StreamName, NavigableMap<String, JetStreamConsumer>> byStream = new HashMap<>();
 
-    private final Map<Long, NavigableMap<String, JetStreamDemand>> byChannel = new HashMap<>();
+    private final Map<Long, NavigableMap<String, JetStreamConsumer>> byChannel = new HashMap<>();
 
     /** With the keys of {@link #byChannel}. */
     private final Map<Long, StreamFollowers> followers = new HashMap<>();
@@ -74,7 +74,7 @@ public final class JetStreamConsumers {
 
     /** @param isCreated whether the consumer is new, and not only new to this leader */
     public void onMember(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
-        JetStreamDemand known = byId.get(state.id());
+        JetStreamConsumer known = byId.get(state.id());
         if (known != null) {
             known.configure(state);
             return;
@@ -82,8 +82,8 @@ public final class JetStreamConsumers {
         OnDemandMember member = new OnDemandMember(dispatchers, consumer, state.id(), state.pending());
         StreamFollowers ofChannel =
                 followers.computeIfAbsent(consumer.channelId(), id -> new StreamFollowers(sink, state.streamVersion()));
-        JetStreamDemand demand = new JetStreamDemand(member, state, isCreated, ofChannel, term, logNanos, sink);
-        NavigableMap<String, JetStreamDemand> ofStream =
+        JetStreamConsumer demand = new JetStreamConsumer(member, state, isCreated, ofChannel, term, logNanos, sink);
+        NavigableMap<String, JetStreamConsumer> ofStream =
                 byChannel.computeIfAbsent(consumer.channelId(), id -> new TreeMap<>());
         ofStream.put(state.record().getName(), demand);
         byStream.put(new StreamName(state.account(), state.stream()), ofStream);
@@ -93,12 +93,12 @@ public final class JetStreamConsumers {
 
     /** @param isMoved whether another member replaces it. Then its pulls end with a status after which clients pull again */
     public void onMemberLeft(long member, boolean isMoved) {
-        JetStreamDemand gone = byId.remove(member);
+        JetStreamConsumer gone = byId.remove(member);
         if (gone == null) {
             return;
         }
         long channelId = gone.member().channelId();
-        NavigableMap<String, JetStreamDemand> ofStream = requireNonNull(byChannel.get(channelId));
+        NavigableMap<String, JetStreamConsumer> ofStream = requireNonNull(byChannel.get(channelId));
         ofStream.remove(gone.state().record().getName());
         if (ofStream.isEmpty()) {
             byChannel.remove(channelId);
@@ -113,7 +113,7 @@ public final class JetStreamConsumers {
 
     /** Subscribers of NATS Streaming learn of the change through an effect of their own. */
     public void onStreamChanged(StreamChange change) {
-        NavigableMap<String, JetStreamDemand> ofStream = byChannel.get(change.channelId());
+        NavigableMap<String, JetStreamConsumer> ofStream = byChannel.get(change.channelId());
         if (ofStream == null) {
             return;
         }
@@ -124,8 +124,8 @@ public final class JetStreamConsumers {
     }
 
     /** Null if the member is gone. */
-    public @Nullable Owner ownerOf(long member) {
-        JetStreamDemand demand = byId.get(member);
+    public @Nullable BudgetOwner ownerOf(long member) {
+        JetStreamConsumer demand = byId.get(member);
         return demand == null ? null : demand.member().owner();
     }
 
@@ -133,14 +133,14 @@ public final class JetStreamConsumers {
 
     /** Lets a member send its next messages. */
     public void serve(long member) {
-        JetStreamDemand demand = byId.get(member);
+        JetStreamConsumer demand = byId.get(member);
         if (demand != null) {
             demand.serve();
         }
     }
 
     public void onTimer(long member) {
-        JetStreamDemand demand = byId.get(member);
+        JetStreamConsumer demand = byId.get(member);
         if (demand != null) {
             demand.onTimer();
         }
@@ -154,7 +154,7 @@ public final class JetStreamConsumers {
      * @param onReply called once: at the end of a pull, and otherwise at once. The reply to acks must wait until the next report is in the log
      */
     public void onRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
-        JetStreamDemand demand = of(account, request.getStream()).get(request.getConsumer());
+        JetStreamConsumer demand = of(account, request.getStream()).get(request.getConsumer());
         boolean hasAcks = request.getAckedCount() > 0 || request.getAcksCount() > 0;
         if (demand == null || (hasAcks && !(demand.hasAcks() && demand.mayBeUsedBy(request.getRestrictedUser())))) {
             onReply.accept(NO_RESPONDERS);
@@ -178,14 +178,14 @@ public final class JetStreamConsumers {
 
     /** Ends all waiting pulls, because this node stops and no other has taken over. */
     public void onShutdown() {
-        byId.values().forEach(JetStreamDemand::onShutdown);
+        byId.values().forEach(JetStreamConsumer::onShutdown);
     }
 
     /** Answers a query for one consumer, or for a page of consumers. A stream that does not exist has no consumers. */
     public void query(String account, Query query, Consumer<QueryReply> onReply) {
-        NavigableMap<String, JetStreamDemand> ofStream = of(account, query.getStream());
+        NavigableMap<String, JetStreamConsumer> ofStream = of(account, query.getStream());
         if (query.hasConsumerInfo()) {
-            JetStreamDemand demand = ofStream.get(query.getConsumerInfo().getName());
+            JetStreamConsumer demand = ofStream.get(query.getConsumerInfo().getName());
             if (demand == null) {
                 onReply.accept(QueryReply.newBuilder()
                         .setError(JetStreamError.CONSUMER_NOT_FOUND.toProto())
@@ -197,9 +197,9 @@ public final class JetStreamConsumers {
         }
         ListQuery list = query.getConsumers();
         QueryReply.Builder reply = QueryReply.newBuilder().setTotal(ofStream.size());
-        List<JetStreamDemand> page = new ArrayList<>();
+        List<JetStreamConsumer> page = new ArrayList<>();
         long bytes = 0;
-        Iterator<JetStreamDemand> rest = ofStream.values().stream()
+        Iterator<JetStreamConsumer> rest = ofStream.values().stream()
                 .skip(Integer.toUnsignedLong(list.getOffset()))
                 .iterator();
         while (rest.hasNext() && page.size() < list.getLimit() && bytes < PAGE_BYTES_MAX) {
@@ -217,9 +217,9 @@ public final class JetStreamConsumers {
     }
 
     private static void collect(
-            List<JetStreamDemand> page, boolean isAsCreated, QueryReply.Builder reply, Consumer<QueryReply> onReply) {
+            List<JetStreamConsumer> page, boolean isAsCreated, QueryReply.Builder reply, Consumer<QueryReply> onReply) {
         TreeMap<String, ConsumerInfo> infos = new TreeMap<>();
-        for (JetStreamDemand demand : page) {
+        for (JetStreamConsumer demand : page) {
             demand.query(isAsCreated, info -> {
                 infos.put(info.getName(), info);
                 if (infos.size() == page.size()) {
@@ -229,7 +229,7 @@ public final class JetStreamConsumers {
         }
     }
 
-    private NavigableMap<String, JetStreamDemand> of(String account, String stream) {
+    private NavigableMap<String, JetStreamConsumer> of(String account, String stream) {
         return byStream.getOrDefault(new StreamName(account, stream), Collections.emptyNavigableMap());
     }
 }

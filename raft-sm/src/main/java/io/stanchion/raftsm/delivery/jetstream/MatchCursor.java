@@ -2,9 +2,9 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.OnDemandMember;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;

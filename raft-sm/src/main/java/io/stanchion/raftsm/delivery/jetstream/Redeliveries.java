@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.raftsm.delivery.OnDemandMember;
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import io.stanchion.raftsm.delivery.pending.Span;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.Span;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ final class Redeliveries {
 
     private final OnDemandMember member;
     private final PendingMessages pending;
-    private final Advisories advisories;
+    private final ConsumerAdvisories advisories;
     private final long term;
 
     /** The messages that have reached {@code max_deliver}. No range has gaps. */
@@ -47,7 +47,7 @@ final class Redeliveries {
 
     private ConsumerConfig config;
 
-    Redeliveries(OnDemandMember member, JetStreamMemberState state, Advisories advisories, long term) {
+    Redeliveries(OnDemandMember member, JetStreamMemberState state, ConsumerAdvisories advisories, long term) {
         this.member = member;
         this.advisories = advisories;
         this.term = term;

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import java.util.List;
 
 /**

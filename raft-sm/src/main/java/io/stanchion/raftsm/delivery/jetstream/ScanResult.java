@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 
 /**
  * The answer to a {@link ScanRequest}.

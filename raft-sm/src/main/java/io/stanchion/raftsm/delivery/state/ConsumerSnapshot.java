@@ -1,7 +1,5 @@
 package io.stanchion.raftsm.delivery.state;
 
-import io.stanchion.raftsm.delivery.pending.PendingMessages;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import java.util.List;
 
 /**

@@ -1,7 +1,6 @@
 package io.stanchion.raftsm.delivery.state;
 
-import io.stanchion.raftsm.budget.Owner;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.budget.BudgetOwner;
 
 /**
  * The replicated state of a consumer, without its members.
@@ -26,7 +25,7 @@ public record ConsumerState(
         String queueGroup,
         long lastSent,
         long reservedSequence,
-        Owner owner,
+        BudgetOwner owner,
         long sourceId,
         SequenceRanges deleted) {
     /** A consumer of a channel that has all its messages itself. */
@@ -40,7 +39,7 @@ public record ConsumerState(
             String queueGroup,
             long lastSent,
             long reservedSequence,
-            Owner owner) {
+            BudgetOwner owner) {
         this(
                 id,
                 channelId,
@@ -77,7 +76,7 @@ public record ConsumerState(
                 queueGroup,
                 lastSent,
                 reservedSequence,
-                Owner.adminOf(channel));
+                BudgetOwner.adminOf(channel));
     }
 
     /**

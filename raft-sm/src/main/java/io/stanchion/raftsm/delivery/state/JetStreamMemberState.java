@@ -2,7 +2,7 @@ package io.stanchion.raftsm.delivery.state;
 
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
-import io.stanchion.raftsm.delivery.pending.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import java.util.List;
 
 /**

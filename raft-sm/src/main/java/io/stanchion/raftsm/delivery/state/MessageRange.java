@@ -2,7 +2,6 @@ package io.stanchion.raftsm.delivery.state;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 /** All of {@code first..last}, with one subject. */
 public record MessageRange(ByteString subject, long first, long last) implements MessageSet {

@@ -1,7 +1,6 @@
 package io.stanchion.raftsm.delivery.state;
 
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 
 /** Some messages of a stream, with their subjects. Never empty. Immutable. */
 public sealed interface MessageSet permits RunMessages, MessageRange {

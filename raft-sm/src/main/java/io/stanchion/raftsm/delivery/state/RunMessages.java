@@ -2,7 +2,6 @@ package io.stanchion.raftsm.delivery.state;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

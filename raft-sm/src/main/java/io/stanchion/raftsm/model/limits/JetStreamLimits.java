@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model.limits;
 
 import io.stanchion.proto.AccountLimits;
-import io.stanchion.proto.bridge.Exposure;
+import io.stanchion.proto.Exposure;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
 import java.util.Map;

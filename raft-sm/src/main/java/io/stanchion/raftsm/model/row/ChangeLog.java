@@ -1,9 +1,7 @@
 package io.stanchion.raftsm.model.row;
 
 import io.stanchion.raftsm.budget.MemoryBudget;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
-import io.stanchion.raftsm.model.index.Index;
-import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.index.Index;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

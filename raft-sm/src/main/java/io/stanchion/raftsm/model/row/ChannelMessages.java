@@ -2,7 +2,7 @@ package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.ChannelRecord;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.Changes.PutRun;
 import io.stanchion.raftsm.model.row.RunIndex.Run;
 import java.util.ArrayList;

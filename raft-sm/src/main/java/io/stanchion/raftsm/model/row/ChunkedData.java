@@ -3,9 +3,9 @@ package io.stanchion.raftsm.model.row;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.Records;
 import io.stanchion.proto.record.ChunkedDataRecord;
-import io.stanchion.raftsm.budget.Charge;
+import io.stanchion.raftsm.budget.BudgetCharge;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,7 +17,7 @@ public final class ChunkedData extends StoredRow {
     private final ChangeLog changeLog;
     private final long id;
     private final long upload;
-    private final Charge charge;
+    private final BudgetCharge charge;
 
     /** The message and its dead letters. Empty until the upload has ended. */
     private final TreeSet<LargeMessages.Place> messages = new TreeSet<>();
@@ -36,7 +36,7 @@ public final class ChunkedData extends StoredRow {
         bytes = stored.getBytes();
         chain = stored.getChain();
         writtenNanos = stored.getWrittenNanos();
-        charge = budget().newCharge(new Owner(stored.getAccount(), stored.getUser(), stored.getSource()));
+        charge = budget().newCharge(new BudgetOwner(stored.getAccount(), stored.getUser(), stored.getSource()));
         for (int i = 0; i + 1 < stored.getMessagesCount(); i += 2) {
             messages.add(new LargeMessages.Place(stored.getMessages(i), stored.getMessages(i + 1)));
         }
@@ -74,11 +74,11 @@ public final class ChunkedData extends StoredRow {
     }
 
     /** Who is charged for each message that has this data. */
-    public Owner owner() {
+    public BudgetOwner owner() {
         return charge.owner();
     }
 
-    public void chargeTo(Owner owner) {
+    public void chargeTo(BudgetOwner owner) {
         charge.transfer(owner);
         changed();
     }

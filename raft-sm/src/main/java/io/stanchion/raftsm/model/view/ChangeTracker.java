@@ -6,7 +6,7 @@ import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.row.StoredRow;
-import io.stanchion.raftsm.model.version.LogOrigin;
+import io.stanchion.raftsm.model.LogOrigin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.model.view;
 
 import io.stanchion.proto.command.OwnLimitsProto;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 
 /**

@@ -5,7 +5,7 @@ import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.producer.LinkAssignment;
+import io.stanchion.raftsm.model.LinkAssignment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ public interface ReplicaView {
     /** The serving nodes of links. Does not wait for apply. */
     List<LinkAssignment> linkAssignments();
 
-    /** See {@link io.stanchion.raftsm.model.version.LogOrigin#foundedNanos}. The same on all replicas; 0 until the first entry is applied. */
+    /** See {@link io.stanchion.raftsm.model.LogOrigin#foundedNanos}. The same on all replicas; 0 until the first entry is applied. */
     long foundedNanos();
 
     /** The settings in force. They come from the leader, and may differ from this node's configuration. */

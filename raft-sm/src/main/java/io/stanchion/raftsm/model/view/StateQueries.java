@@ -8,8 +8,8 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.stream.Stream;
-import io.stanchion.raftsm.model.stream.Work;
+import io.stanchion.raftsm.model.Stream;
+import io.stanchion.raftsm.model.WorkBudget;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -125,7 +125,7 @@ public final class StateQueries {
                 channel.name(),
                 viewed == null
                         ? channel.messages().count()
-                        : viewed.content().count(SubjectFilter.literal(channel.subject()), 0, Work.unlimited()),
+                        : viewed.content().count(SubjectFilter.literal(channel.subject()), 0, WorkBudget.unlimited()),
                 channel.bytes(),
                 channel.source().first(),
                 channel.source().last(),

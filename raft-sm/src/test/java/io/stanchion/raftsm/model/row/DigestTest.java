@@ -9,7 +9,7 @@ import io.stanchion.proto.command.MemberProgress;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.Commands;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.command.Append;
+import io.stanchion.raftsm.command.ChannelAppend;
 import io.stanchion.raftsm.command.BeginTerm;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.CompareDigests;
@@ -18,8 +18,8 @@ import io.stanchion.raftsm.command.ReportDigest;
 import io.stanchion.raftsm.command.ReportProgress;
 import io.stanchion.raftsm.command.StartDelivery;
 import io.stanchion.raftsm.command.Subscribe;
-import io.stanchion.raftsm.command.batch.BatchApplier;
-import io.stanchion.raftsm.delivery.pending.SequenceRanges;
+import io.stanchion.raftsm.command.BatchApplier;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.ReplicaEvent.DigestReported;
@@ -76,9 +76,9 @@ class DigestTest {
                         .build())));
     }
 
-    private static Append publish(String text) {
+    private static ChannelAppend publish(String text) {
         ByteString record = ByteString.copyFromUtf8((char) text.length() + text);
-        return new Append("orders", List.of(new Append.Publisher(ByteString.EMPTY, "me", 1)), record);
+        return new ChannelAppend("orders", List.of(new ChannelAppend.Publisher(ByteString.EMPTY, "me", 1)), record);
     }
 
     private Digest digest() {

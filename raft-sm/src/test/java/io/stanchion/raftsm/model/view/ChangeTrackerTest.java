@@ -3,11 +3,11 @@ package io.stanchion.raftsm.model.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.index.IndexStore;
+import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.view.ChangeTracker.Changed;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class ChangeTrackerTest {
     private final ChangeTracker tracker = new ChangeTracker(state);
 
     private Channel open(String name) {
-        return state.openChannel(name, Owner.adminOf(name), 1, out);
+        return state.openChannel(name, BudgetOwner.adminOf(name), 1, out);
     }
 
     @Test

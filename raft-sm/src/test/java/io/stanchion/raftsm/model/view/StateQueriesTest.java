@@ -10,7 +10,7 @@ import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.record.DeadLetterStatsRecord;
 import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.budget.Owner;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.ConsumerName;
@@ -62,7 +62,7 @@ final class StateQueriesTest {
                                 .newConsumer(
                                         channel,
                                         name,
-                                        Owner.adminOf(channel.name()),
+                                        BudgetOwner.adminOf(channel.name()),
                                         NEW_ONLY,
                                         options.maxInFlight(),
                                         out),
@@ -78,7 +78,7 @@ final class StateQueriesTest {
     @Test
     void shouldListChannelsByNameInSteps() {
         for (String name : List.of("c", "a", "d", "b")) {
-            state.openChannel(name, Owner.adminOf(name), 1, state.effectCollector(1, NOW));
+            state.openChannel(name, BudgetOwner.adminOf(name), 1, state.effectCollector(1, NOW));
         }
         publish(Objects.requireNonNull(state.channel("b")), 3);
 
@@ -98,8 +98,8 @@ final class StateQueriesTest {
     void shouldListSessionsWithTheirSubscriptions() {
         ClientSession bob = connect("bob");
         connect("alice");
-        Channel orders = state.openChannel("orders", Owner.adminOf("orders"), 1, state.effectCollector(1, NOW));
-        Channel bills = state.openChannel("bills", Owner.adminOf("bills"), 1, state.effectCollector(1, NOW));
+        Channel orders = state.openChannel("orders", BudgetOwner.adminOf("orders"), 1, state.effectCollector(1, NOW));
+        Channel bills = state.openChannel("bills", BudgetOwner.adminOf("bills"), 1, state.effectCollector(1, NOW));
         subscribe(orders, "", "", bob, options("1", 5));
         subscribe(bills, "", "", bob, options("2", 5));
 
@@ -116,7 +116,7 @@ final class StateQueriesTest {
     @Test
     void shouldTellWhatAnOfflineDurableWasLike() {
         ClientSession alice = connect("alice");
-        Channel orders = state.openChannel("orders", Owner.adminOf("orders"), 1, state.effectCollector(1, NOW));
+        Channel orders = state.openChannel("orders", BudgetOwner.adminOf("orders"), 1, state.effectCollector(1, NOW));
         Subscription durable = subscribe(orders, "dur", "", alice, options("1", 2));
         publish(orders, 5);
         durable.consumer()
@@ -175,7 +175,7 @@ final class StateQueriesTest {
     @Test
     void shouldNameDurableGroupsWithTheirDurableName() {
         ClientSession alice = connect("alice");
-        Channel orders = state.openChannel("orders", Owner.adminOf("orders"), 1, state.effectCollector(1, NOW));
+        Channel orders = state.openChannel("orders", BudgetOwner.adminOf("orders"), 1, state.effectCollector(1, NOW));
         subscribe(orders, "dur", "g", alice, options("1", 5));
         subscribe(orders, "", "g", alice, options("2", 5));
 

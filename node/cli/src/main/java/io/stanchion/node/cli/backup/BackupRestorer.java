@@ -1,6 +1,6 @@
 package io.stanchion.node.cli.backup;
 
-import io.stanchion.node.cluster.membership.RestoredDirectory;
+import io.stanchion.node.cluster.RestoredDirectory;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;

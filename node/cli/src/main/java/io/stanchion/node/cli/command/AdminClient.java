@@ -1,11 +1,7 @@
 package io.stanchion.node.cli.command;
 
 import io.stanchion.node.admin.DryRun;
-import io.stanchion.node.admin.json.ReplyJson;
-import io.stanchion.node.cli.command.option.Confirmation;
-import io.stanchion.node.cli.connection.AdminConnection;
-import io.stanchion.node.cli.output.TerminalEscapes;
-import io.stanchion.node.cli.output.TextWrapper;
+import io.stanchion.node.admin.ReplyJson;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.PurgeRequest;

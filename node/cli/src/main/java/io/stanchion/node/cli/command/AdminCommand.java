@@ -1,12 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.cli.command.option.Confirmation;
-import io.stanchion.node.cli.command.option.ConnectionOptions;
-import io.stanchion.node.cli.command.option.LimitOptions;
-import io.stanchion.node.cli.command.option.PositionOptions;
-import io.stanchion.node.cli.command.option.TimeArguments;
-import io.stanchion.node.cli.connection.AdminConnection;
-import io.stanchion.node.cli.output.ListTables;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.CreateChannelRequest;
 import io.stanchion.proto.admin.DeleteChannelRequest;

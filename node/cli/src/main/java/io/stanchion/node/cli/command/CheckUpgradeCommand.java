@@ -3,7 +3,6 @@ package io.stanchion.node.cli.command;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.node.cli.backup.UpgradeCheck;
-import io.stanchion.node.cli.output.ProgressPrinter;
 import io.stanchion.node.config.Program;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;

@@ -1,10 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.cli.command.option.Confirmation;
-import io.stanchion.node.cli.command.option.ConnectionOptions;
-import io.stanchion.node.cli.command.option.UsageErrors;
-import io.stanchion.node.cli.connection.AdminConnection;
-import io.stanchion.node.cli.output.ClusterStatus;
 import io.stanchion.node.peer.MembershipCall;
 import io.stanchion.proto.peer.ChangeRequest;
 import io.stanchion.proto.peer.Member;

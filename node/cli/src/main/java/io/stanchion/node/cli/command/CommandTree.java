@@ -1,8 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.cli.command.credentials.NkeyCommand;
-import io.stanchion.node.cli.command.credentials.PasswdCommand;
-import io.stanchion.node.cli.command.option.UsageErrors;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.logging.LogManager;

@@ -1,26 +1,16 @@
 package io.stanchion.node.cli.command;
 
 import io.stanchion.gateway.security.tls.NativeCryptography;
-import io.stanchion.node.cli.command.option.ConnectionOptions;
-import io.stanchion.node.cli.command.option.ImportRequirements;
-import io.stanchion.node.cli.command.option.OldServerOptions;
-import io.stanchion.node.cli.command.option.SourceOptions;
-import io.stanchion.node.cli.command.option.SqlOptions;
-import io.stanchion.node.cli.connection.AdminConnection;
-import io.stanchion.node.cli.connection.PersistentAdminConnection;
 import io.stanchion.node.cli.importer.ClusterLog;
 import io.stanchion.node.cli.importer.TargetReader;
-import io.stanchion.node.cli.importer.filestore.OldStore;
-import io.stanchion.node.cli.importer.filestore.ReadOptions;
-import io.stanchion.node.cli.importer.filestore.StoreImporter;
-import io.stanchion.node.cli.importer.filestore.TargetLimits;
-import io.stanchion.node.cli.importer.live.LiveImport;
-import io.stanchion.node.cli.importer.live.RunningServer;
-import io.stanchion.node.cli.importer.sqlstore.StoreDatabase;
-import io.stanchion.node.cli.importer.verify.ImportVerifier;
-import io.stanchion.node.cli.output.ImportTable;
-import io.stanchion.node.cli.output.LiveImportTable;
-import io.stanchion.node.cli.output.VerificationPrinter;
+import io.stanchion.node.cli.importer.OldStore;
+import io.stanchion.node.cli.importer.ReadOptions;
+import io.stanchion.node.cli.importer.StoreImporter;
+import io.stanchion.node.cli.importer.TargetLimits;
+import io.stanchion.node.cli.importer.LiveImport;
+import io.stanchion.node.cli.importer.RunningServer;
+import io.stanchion.node.cli.importer.OldSqlStore;
+import io.stanchion.node.cli.importer.ImportVerifier;
 import io.stanchion.node.sql.SqlSource;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
@@ -156,16 +146,16 @@ public final class ImportCommand implements Callable<Integer> {
                     .toList();
             return move(OldStore.open(directories.toArray(Path[]::new)), paths);
         }
-        List<StoreDatabase> databases = new ArrayList<>();
+        List<OldSqlStore> databases = new ArrayList<>();
         try {
             for (SqlSource database : sql.sources(commandLine())) {
-                databases.add(StoreDatabase.open(database));
+                databases.add(OldSqlStore.open(database));
             }
             return move(
                     OldStore.of(databases),
-                    databases.stream().map(StoreDatabase::place).toList());
+                    databases.stream().map(OldSqlStore::place).toList());
         } finally {
-            for (StoreDatabase database : databases) {
+            for (OldSqlStore database : databases) {
                 database.close();
             }
         }

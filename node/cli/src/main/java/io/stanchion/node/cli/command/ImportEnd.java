@@ -1,7 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.cli.connection.AdminConnection;
-import io.stanchion.node.cli.output.TextWrapper;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.OpenRequest;

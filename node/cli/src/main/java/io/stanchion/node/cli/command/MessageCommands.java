@@ -3,7 +3,6 @@ package io.stanchion.node.cli.command;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.node.cli.connection.AdminConnection;
 import io.stanchion.proto.LargeRecord;
 import io.stanchion.proto.Upload;
 import io.stanchion.proto.admin.AdminReply;

@@ -1,6 +1,5 @@
 package io.stanchion.node.cli.command;
 
-import io.stanchion.node.cli.training.StartupCache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

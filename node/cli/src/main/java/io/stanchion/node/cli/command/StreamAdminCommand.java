@@ -1,11 +1,6 @@
 package io.stanchion.node.cli.command;
 
 import io.stanchion.node.cli.command.AdminCommand.OutputOptions;
-import io.stanchion.node.cli.command.option.Confirmation;
-import io.stanchion.node.cli.command.option.MessageLimitOptions;
-import io.stanchion.node.cli.command.option.PositionOptions;
-import io.stanchion.node.cli.command.option.UsageErrors;
-import io.stanchion.node.cli.output.StreamTables;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.admin.DeleteConsumerRequest;
 import io.stanchion.proto.admin.DeleteStreamRequest;

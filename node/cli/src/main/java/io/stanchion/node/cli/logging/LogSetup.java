@@ -35,11 +35,11 @@ public final class LogSetup {
             "io.stanchion.raftsm");
 
     /** Traces the NATS protocol of client connections. */
-    static final String PROTOCOL_TRACE = "io.stanchion.gateway.connection.status.ProtocolTrace";
+    static final String PROTOCOL_TRACE = "io.stanchion.gateway.connection.ProtocolTrace";
 
     /** Traces single requests of streaming clients. */
     static final List<String> STREAMING_TRACE =
-            List.of("io.stanchion.gateway.stan.logging.RequestTrace", "io.stanchion.node.delivery.DeliveryTrace");
+            List.of("io.stanchion.gateway.stan.RequestTrace", "io.stanchion.node.delivery.DeliveryTrace");
 
     /** Until a logger exists, the library holds its context only weakly. A garbage collection would discard the configuration. */
     private static final AtomicReference<LoggerContext> CONTEXT = new AtomicReference<>();

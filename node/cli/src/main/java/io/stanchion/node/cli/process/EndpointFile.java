@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.process;
 
+import io.stanchion.node.cli.SignalFiles;
+
 import io.stanchion.node.config.NodeContact;
 import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.store.Directories;
@@ -29,7 +31,7 @@ public final class EndpointFile implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
     private final Duration checkInterval;
-    private @Nullable Endpoint published;
+    private @Nullable NodeEndpoint published;
     private @Nullable RuntimeDirectory directory;
     private @Nullable FileChannel lock;
 
@@ -50,10 +52,10 @@ public final class EndpointFile implements AutoCloseable {
         List<Path> absolute = configFiles.stream()
                 .map(file -> Path.of(file).toAbsolutePath().normalize())
                 .toList();
-        write(new Endpoint(contact, absolute));
+        write(new NodeEndpoint(contact, absolute));
     }
 
-    private void write(Endpoint endpoint) {
+    private void write(NodeEndpoint endpoint) {
         try {
             RuntimeDirectory target = lockedDirectory();
             Path next = Files.createTempFile(target.path(), "endpoint", ".new");
@@ -69,13 +71,13 @@ public final class EndpointFile implements AutoCloseable {
         }
     }
 
-    private void scheduleCheck(Endpoint endpoint) {
+    private void scheduleCheck(NodeEndpoint endpoint) {
         CompletableFuture.delayedExecutor(checkInterval.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> rewriteIfDeleted(endpoint));
     }
 
     @SuppressWarnings("ReferenceEquality") // each publication has its own series of checks
-    private synchronized void rewriteIfDeleted(Endpoint endpoint) {
+    private synchronized void rewriteIfDeleted(NodeEndpoint endpoint) {
         if (endpoint != published || directory == null) {
             return;
         }

@@ -1,5 +1,7 @@
 package io.stanchion.node.cli.process;
 
+import io.stanchion.node.cli.SignalFiles;
+
 import io.stanchion.platform.FileAccess;
 import io.stanchion.platform.Platform;
 import java.io.DataInputStream;
@@ -113,13 +115,13 @@ public record RuntimeDirectory(Path path, long pid) {
      *
      * @throws IOException if this user may not read the file, or if it is malformed
      */
-    public Optional<Endpoint> read() throws IOException {
+    public Optional<NodeEndpoint> read() throws IOException {
         try {
             if (!Files.readAttributes(endpointFile(), BasicFileAttributes.class).isRegularFile() || !isLocked()) {
                 return Optional.empty();
             }
             try (DataInputStream in = new DataInputStream(Files.newInputStream(endpointFile()))) {
-                return Optional.of(Endpoint.readFrom(in));
+                return Optional.of(NodeEndpoint.readFrom(in));
             }
         } catch (NoSuchFileException e) {
             return Optional.empty();

@@ -2,7 +2,6 @@ package io.stanchion.node.cli.command;
 
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.node.cli.connection.AdminConnection;
 import io.stanchion.node.cli.process.PublisherProcess;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.testkit.InSuite;

@@ -1,7 +1,6 @@
 package io.stanchion.node.cli.importer;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.node.cli.importer.filestore.RaftEntry;
 import io.stanchion.proto.filestore.RaftOperation;
 import java.io.IOException;
 import java.nio.ByteBuffer;

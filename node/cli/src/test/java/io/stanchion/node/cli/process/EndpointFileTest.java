@@ -34,7 +34,7 @@ class EndpointFileTest {
             assertThat(directory.isStale()).isFalse();
             assertThat(Files.getPosixFilePermissions(directory.endpointFile()))
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-            Endpoint endpoint = directory.read().orElseThrow();
+            NodeEndpoint endpoint = directory.read().orElseThrow();
             assertThat(endpoint.contact().clusterId()).isEqualTo("orders");
             assertThat(endpoint.configFiles()).containsExactly(config);
 

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.stanchion.node.config.NodeContact;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
+import io.stanchion.node.config.settings.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.stanchion.node.cluster.discovery;
 
 import io.stanchion.gateway.core.MessageBus;
-import io.stanchion.node.cluster.NodeEvents;
+import io.stanchion.node.lifecycle.NodeEvents;
 import io.stanchion.node.config.DiscoveryConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.type.HostPort;

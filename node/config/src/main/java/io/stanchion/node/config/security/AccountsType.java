@@ -100,7 +100,7 @@ public final class AccountsType implements ValueType<ConfiguredAccounts> {
                 block,
                 "mappings maps",
                 "subjects are not mapped here; remove it, and let clients use the mapped subject");
-        JetStreamAccountLimits jetStream = AccountJetStream.read(entry.key(), block.take("jetstream"), faults);
+        JetStreamAccountLimits jetStream = JetStreamLimitsReader.read(entry.key(), block.take("jetstream"), faults);
         refuse(block, "msg_trace trace_dest", "messages are not traced here; remove it");
         block.finish();
         return new Draft(List.copyOf(users), limits, exports, imports, jetStream);

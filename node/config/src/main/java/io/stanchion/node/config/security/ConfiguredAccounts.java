@@ -40,7 +40,7 @@ public record ConfiguredAccounts(List<ConfiguredAccount> accounts) {
                 parts.add("limits: { " + limits + " }");
             }
             if (jetStream != null) {
-                parts.add("jetstream: " + AccountJetStream.show(jetStream));
+                parts.add("jetstream: " + JetStreamLimitsReader.show(jetStream));
             }
             return ValueTypes.TEXT.show(name) + ": { " + String.join(", ", parts) + " }";
         }

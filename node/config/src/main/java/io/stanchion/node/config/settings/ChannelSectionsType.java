@@ -7,7 +7,6 @@ import io.stanchion.node.config.syntax.ConfigValue.Block;
 import io.stanchion.node.config.syntax.ConfigValue.Unreadable;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.LimitType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
 import java.util.ArrayList;

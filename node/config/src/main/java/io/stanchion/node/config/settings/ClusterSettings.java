@@ -2,9 +2,7 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.settings.Setting.Section;
-import io.stanchion.node.config.type.Peers;
 import io.stanchion.node.config.type.Secret;
-import io.stanchion.node.config.type.StringListType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;

@@ -24,7 +24,6 @@ import io.stanchion.node.config.security.ResolverTlsType;
 import io.stanchion.node.config.security.ResolverType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
-import io.stanchion.node.config.type.StringListType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

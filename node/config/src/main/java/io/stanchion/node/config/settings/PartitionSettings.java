@@ -2,9 +2,8 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.stan.StanSubjects;
-import io.stanchion.gateway.stan.partition.PatternSet;
+import io.stanchion.gateway.stan.partition.PartitionPatterns;
 import io.stanchion.node.config.StreamingConfig.DeadLetterRule;
-import io.stanchion.node.config.link.LinkSettings;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.type.ValueTypes;
@@ -41,7 +40,7 @@ public final class PartitionSettings {
             }
         });
         checkDeadLetters(
-                PatternSet.of(sections.byPattern().keySet().stream()
+                PartitionPatterns.of(sections.byPattern().keySet().stream()
                         .map(ChannelPattern::text)
                         .toList()),
                 values,
@@ -63,7 +62,7 @@ public final class PartitionSettings {
     }
 
     /** A dead letter is stored in the same entry that settles its message, so both channels must be in one partition. */
-    private static void checkDeadLetters(PatternSet own, SettingValues values, ConfigErrors errors) {
+    private static void checkDeadLetters(PartitionPatterns own, SettingValues values, ConfigErrors errors) {
         List<DeadLetterRule> rules = values.get(Settings.DEAD_LETTERS);
         List<String> exempt = new ArrayList<>(); // channels that the next rule cannot match
         rules.stream()
@@ -71,8 +70,8 @@ public final class PartitionSettings {
                 .filter(target -> !target.isEmpty())
                 .forEach(exempt::add);
         for (DeadLetterRule rule : rules) {
-            PatternSet unmatched = PatternSet.of(exempt);
-            own.intersect(PatternSet.of(List.of(rule.channel()))).patterns().stream()
+            PartitionPatterns unmatched = PartitionPatterns.of(exempt);
+            own.intersect(PartitionPatterns.of(List.of(rule.channel()))).patterns().stream()
                     .filter(origin -> !rule.target().isEmpty() && !unmatched.covers(origin))
                     .map(origin -> rule.target().replace(">", origin.toString()))
                     .filter(target -> !own.covers(Subject.of(target)))

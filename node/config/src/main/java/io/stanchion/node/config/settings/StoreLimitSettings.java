@@ -2,7 +2,6 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.settings.Setting.Section;
-import io.stanchion.node.config.type.LimitType;
 import io.stanchion.node.config.type.ValueType;
 import java.time.Duration;
 import java.util.List;

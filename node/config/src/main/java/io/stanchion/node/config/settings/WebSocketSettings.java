@@ -6,16 +6,14 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.HandshakeRules;
-import io.stanchion.gateway.websocket.Origin;
+import io.stanchion.gateway.websocket.WebOrigin;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
-import io.stanchion.node.config.type.HeadersType;
 import io.stanchion.node.config.type.HostPort;
-import io.stanchion.node.config.type.OriginsType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
@@ -40,7 +38,7 @@ public final class WebSocketSettings {
     static final Setting<Boolean> NO_TLS = add("no_tls", ValueTypes.BOOL, false, "this port has no TLS");
     static final Setting<Boolean> SAME_ORIGIN =
             add("same_origin", ValueTypes.BOOL, false, "web pages may connect to their own site only");
-    static final Setting<List<Origin>> ORIGINS = add(
+    static final Setting<List<WebOrigin>> ORIGINS = add(
             "allowed_origins allowed_origin allow_origins allow_origin origins origin",
             new OriginsType(),
             List.of(),

@@ -7,7 +7,6 @@ import io.stanchion.node.config.EncryptionConfig;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
 import io.stanchion.raftsm.cipher.Aead;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.nio.file.Files;

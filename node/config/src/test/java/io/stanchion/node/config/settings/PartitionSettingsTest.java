@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.Program;
-import io.stanchion.node.config.loader.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

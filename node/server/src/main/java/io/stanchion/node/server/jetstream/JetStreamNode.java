@@ -11,9 +11,9 @@ import io.stanchion.node.calls.CallForwarder;
 import io.stanchion.node.calls.CallServer;
 import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.node.config.NodeConfig;
-import io.stanchion.node.delivery.jetstream.JetStreamPorts;
-import io.stanchion.node.task.PeriodicTask;
-import io.stanchion.proto.bridge.Exposure;
+import io.stanchion.node.delivery.JetStreamDeliveryContext;
+import io.stanchion.node.lifecycle.PeriodicTask;
+import io.stanchion.proto.Exposure;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -88,7 +88,7 @@ public final class JetStreamNode implements AutoCloseable {
         configured.follow(parts.gateway().authenticator().jwtVerifier());
         parts.links().onLeaderFrames(this::onFrame);
         parts.leadership()
-                .serveJetStream(() -> new JetStreamPorts(
+                .serveJetStream(() -> new JetStreamDeliveryContext(
                         account -> parts.accounts().named(account).router(),
                         parts.machine().streams(),
                         this::publish,

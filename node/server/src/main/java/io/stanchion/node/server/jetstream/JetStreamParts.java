@@ -4,8 +4,8 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.node.calls.CallContext;
-import io.stanchion.node.cluster.ClusterLinks;
-import io.stanchion.node.cluster.leader.RaftAdmin;
+import io.stanchion.node.cluster.ClusterPeers;
+import io.stanchion.node.cluster.RaftAdmin;
 import io.stanchion.node.delivery.Leadership;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 public record JetStreamParts(
         Accounts accounts,
         NatsServer gateway,
-        ClusterLinks links,
+        ClusterPeers links,
         StanchionStateMachine machine,
         RaftNode raft,
         RaftAdmin group,

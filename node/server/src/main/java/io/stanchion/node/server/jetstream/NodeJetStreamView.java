@@ -2,9 +2,9 @@ package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.service.LeaderCalls;
 import io.stanchion.gateway.service.MessageCounters;
-import io.stanchion.node.admin.stream.JetStreamView;
-import io.stanchion.node.admin.stream.JetStreamView.ApiRequests;
-import io.stanchion.node.admin.stream.StoredStream;
+import io.stanchion.node.admin.JetStreamView;
+import io.stanchion.node.admin.JetStreamView.ApiRequests;
+import io.stanchion.node.admin.StoredStream;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -12,11 +12,11 @@ import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.stream.Matches;
-import io.stanchion.raftsm.model.stream.Work;
+import io.stanchion.raftsm.model.FilterMatches;
+import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
-import io.stanchion.raftsm.store.stream.StreamEntry;
-import io.stanchion.raftsm.store.stream.StreamReader;
+import io.stanchion.raftsm.store.StreamEntry;
+import io.stanchion.raftsm.store.StreamReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +98,7 @@ public record NodeJetStreamView(
     @Override
     public OptionalLong firstMatch(long streamId, SubjectFilter filter, long from) {
         OptionalLong found = machine.streams().read(streamId, content -> {
-            Matches matches = content.matches(filter, from, content.last(), 1, Work.step());
+            FilterMatches matches = content.matches(filter, from, content.last(), 1, WorkBudget.step());
             if (matches.ranges().ranges() > 0) {
                 return OptionalLong.of(matches.ranges().first(0));
             }

@@ -1,7 +1,7 @@
 package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.link.NodeFacts;
-import io.stanchion.node.cluster.leader.TransfereeSelector.Candidate;
+import io.stanchion.node.cluster.TransfereeSelector.Candidate;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;

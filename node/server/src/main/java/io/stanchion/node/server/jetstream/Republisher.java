@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.Slots;
-import io.stanchion.gateway.core.memory.Charge;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.memory.ClientMemory;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.Republication;
@@ -67,7 +67,7 @@ final class Republisher implements AutoCloseable {
         int bytes = stored.messages().stream()
                 .mapToInt(message -> OVERHEAD_BYTES + message.run().size())
                 .sum();
-        Charge charge = new Charge(
+        MemoryCharge charge = new MemoryCharge(
                 memory, ClientMemory.Owner.of(stored.account(), stored.config().getName(), 0));
         if (!charge.tryResize(bytes)) {
             onDropped(stored);

@@ -9,7 +9,7 @@ import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.raftsm.store.stream.StreamEntry;
+import io.stanchion.raftsm.store.StreamEntry;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,0 +1,111 @@
+package io.stanchion.gateway.connection;
+
+/**
+ * The limits of one client connection. The defaults are those of nats-server.
+ *
+ * @param controlLineMaxBytes maximum length of the arguments of an operation, without its name
+ * @param payloadMaxBytes maximum message size, including headers
+ * @param pendingMaxBytes maximum unwritten output; a client that exceeds it is a slow consumer
+ * @param subscriptionsMax 0 means no limit
+ * @param subscriptionTokensMax maximum number of tokens in a subscription's subject; 0 means no limit
+ * @param pingsOutMax maximum number of unanswered PINGs; at the next interval the connection is stale
+ * @param writeDeadlineMillis time within which a write to the socket must complete
+ */
+public record ConnectionLimits(
+        int controlLineMaxBytes,
+        int payloadMaxBytes,
+        long pendingMaxBytes,
+        int subscriptionsMax,
+        int subscriptionTokensMax,
+        long pingIntervalMillis,
+        int pingsOutMax,
+        long writeDeadlineMillis) {
+
+    /** @throws IllegalArgumentException if {@code payloadMaxBytes} is greater than {@code pendingMaxBytes} */
+    public ConnectionLimits {
+        if (payloadMaxBytes > pendingMaxBytes) {
+            throw new IllegalArgumentException("max_payload must not be greater than max_pending");
+        }
+    }
+
+    public static ConnectionLimits defaults() {
+        return new ConnectionLimits(4096, 1 << 20, 64L << 20, 0, 0, 120_000, 2, 10_000);
+    }
+
+    /** The time in which a client must send or read this many bytes of large messages: the write deadline, and a second for each megabyte. */
+    public long transferMillis(long bytes) {
+        return writeDeadlineMillis + ((bytes * 1000) >> 20);
+    }
+
+    public ConnectionLimits withControlLineMaxBytes(int bytes) {
+        return new ConnectionLimits(
+                bytes,
+                payloadMaxBytes,
+                pendingMaxBytes,
+                subscriptionsMax,
+                subscriptionTokensMax,
+                pingIntervalMillis,
+                pingsOutMax,
+                writeDeadlineMillis);
+    }
+
+    public ConnectionLimits withPayloadMaxBytes(int bytes) {
+        return new ConnectionLimits(
+                controlLineMaxBytes,
+                bytes,
+                pendingMaxBytes,
+                subscriptionsMax,
+                subscriptionTokensMax,
+                pingIntervalMillis,
+                pingsOutMax,
+                writeDeadlineMillis);
+    }
+
+    public ConnectionLimits withPendingMaxBytes(long bytes) {
+        return new ConnectionLimits(
+                controlLineMaxBytes,
+                payloadMaxBytes,
+                bytes,
+                subscriptionsMax,
+                subscriptionTokensMax,
+                pingIntervalMillis,
+                pingsOutMax,
+                writeDeadlineMillis);
+    }
+
+    public ConnectionLimits withSubscriptionsMax(int subscriptions, int tokens) {
+        return new ConnectionLimits(
+                controlLineMaxBytes,
+                payloadMaxBytes,
+                pendingMaxBytes,
+                subscriptions,
+                tokens,
+                pingIntervalMillis,
+                pingsOutMax,
+                writeDeadlineMillis);
+    }
+
+    public ConnectionLimits withPings(long intervalMillis, int outMax) {
+        return new ConnectionLimits(
+                controlLineMaxBytes,
+                payloadMaxBytes,
+                pendingMaxBytes,
+                subscriptionsMax,
+                subscriptionTokensMax,
+                intervalMillis,
+                outMax,
+                writeDeadlineMillis);
+    }
+
+    public ConnectionLimits withWriteDeadlineMillis(long millis) {
+        return new ConnectionLimits(
+                controlLineMaxBytes,
+                payloadMaxBytes,
+                pendingMaxBytes,
+                subscriptionsMax,
+                subscriptionTokensMax,
+                pingIntervalMillis,
+                pingsOutMax,
+                millis);
+    }
+}

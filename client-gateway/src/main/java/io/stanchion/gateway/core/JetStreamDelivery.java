@@ -1,0 +1,78 @@
+package io.stanchion.gateway.core;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A message that JetStream delivers, from this cluster or from behind a link. Between servers its subject is the consumer's inbox, and the subject under which it
+ * was stored follows the reply: {@code $JS.ACK.<...>@orders}.
+ */
+public final class JetStreamDelivery {
+    private static final Subject ACK = Subject.of("$JS.ACK.");
+
+    /** A stream or consumer may have an {@code @} in its name. The suffix begins in the ninth token at the earliest. */
+    private static final int DOTS_BEFORE_SUFFIX = 8;
+
+    private JetStreamDelivery() {}
+
+    /** Whether this is the reply subject of a delivery. Clients cannot publish with one. */
+    public static boolean isAckSubject(Subject reply) {
+        return reply.startsWith(ACK);
+    }
+
+    /** The reply subject between servers. Consumes both buffers. */
+    public static Subject reply(ByteBuffer ackSubject, ByteBuffer storedSubject) {
+        ByteBuffer reply = ByteBuffer.allocate(ackSubject.remaining() + 1 + storedSubject.remaining());
+        return Subject.ofBytes(
+                reply.put(ackSubject).put((byte) '@').put(storedSubject).array());
+    }
+
+    /** The message as a client must see it: under the stored subject, and without the suffix. Any other message is returned as it is. */
+    public static Message forClient(Message message) {
+        Subject reply = message.reply();
+        return reply == null || !reply.startsWith(ACK) ? message : withoutSuffix(message, reply);
+    }
+
+    private static Message withoutSuffix(Message message, Subject reply) {
+        int at = separator(reply);
+        return at < 0 ? message : message.withSubjects(after(reply, at), Subject.copyOf(reply.array(), 0, at));
+    }
+
+    /**
+     * The subjects that clients may see in place of the message's own subject, because of this reply. There may be two, because
+     * nats-server 2.9 takes what follows the last {@code @}.
+     */
+    public static List<Subject> shownSubjects(Subject reply) {
+        if (!reply.startsWith(ACK)) {
+            return List.of();
+        }
+        int last = reply.length() - 1;
+        while (last >= 0 && reply.byteAt(last) != '@') {
+            last--;
+        }
+        if (last < 0) {
+            return List.of();
+        }
+        int first = separator(reply);
+        return first < 0 || first == last
+                ? List.of(after(reply, last))
+                : List.of(after(reply, first), after(reply, last));
+    }
+
+    /** The index of the {@code @} before the stored subject; -1 if there is none. */
+    private static int separator(Subject reply) {
+        int dots = 0;
+        for (int i = 0; i < reply.length() - 1; i++) {
+            if (reply.byteAt(i) == '.') {
+                dots++;
+            } else if (reply.byteAt(i) == '@' && dots >= DOTS_BEFORE_SUFFIX) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private static Subject after(Subject reply, int index) {
+        return Subject.copyOf(reply.array(), index + 1, reply.length() - index - 1);
+    }
+}

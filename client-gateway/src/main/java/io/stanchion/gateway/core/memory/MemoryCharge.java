@@ -1,0 +1,36 @@
+package io.stanchion.gateway.core.memory;
+
+/** The bytes that one holder has reserved in a {@link ClientMemory}. Not thread-safe. */
+public final class MemoryCharge {
+    private final ClientMemory memory;
+    private final ClientMemory.Owner owner;
+    private long bytes;
+
+    public MemoryCharge(ClientMemory memory, ClientMemory.Owner owner) {
+        this.memory = memory;
+        this.owner = owner;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    /**
+     * Sets the reservation to {@code wanted} bytes in total, 0 or more. Returns false, and changes nothing, if the owner would exceed its
+     * share. Shrinking always succeeds.
+     */
+    public boolean tryResize(long wanted) {
+        if (wanted < bytes) {
+            memory.release(owner, bytes - wanted);
+        } else if (wanted > bytes && !memory.tryTake(owner, wanted - bytes, bytes)) {
+            return false;
+        }
+        bytes = wanted;
+        return true;
+    }
+
+    /** Returns all reserved bytes. The charge can be used again afterwards. */
+    public void release() {
+        tryResize(0);
+    }
+}

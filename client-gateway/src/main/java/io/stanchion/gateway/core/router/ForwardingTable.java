@@ -1,0 +1,71 @@
+package io.stanchion.gateway.core.router;
+
+import static io.stanchion.gateway.core.router.Hop.HUB;
+import static io.stanchion.gateway.core.router.Hop.LEAF;
+import static io.stanchion.gateway.core.router.Hop.LOCAL;
+import static io.stanchion.gateway.core.router.Hop.MESH;
+import static io.stanchion.gateway.core.router.Hop.ROUTE;
+import static io.stanchion.gateway.core.router.Hop.SUPER_CLUSTER;
+
+import io.stanchion.gateway.core.Scope;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * Where a message may go next. The same table decides what is announced: a peer learns of a subscription exactly if the peer's messages
+ * may go to that subscription.
+ *
+ * <p>Every node has its own link to a hub, to each server behind a route, and to each other cluster. So messages from the mesh never go to
+ * these links. A leaf node has a link to only one node, so every other hop leads to it.
+ */
+public final class ForwardingTable {
+    private static final Set<Hop> EVERYWHERE = EnumSet.of(LOCAL, MESH, ROUTE, LEAF, HUB, SUPER_CLUSTER);
+    private static final Set<Hop> CLUSTER_AND_LEAVES = EnumSet.of(LOCAL, MESH, ROUTE, LEAF);
+    private static final Set<Hop> NODE_AND_LEAVES = EnumSet.of(LOCAL, LEAF);
+
+    private ForwardingTable() {}
+
+    static Set<Hop> row(Hop from) {
+        return switch (from) {
+            case LOCAL, LEAF -> EVERYWHERE;
+            case SUPER_CLUSTER -> CLUSTER_AND_LEAVES;
+            case MESH, ROUTE, HUB -> NODE_AND_LEAVES;
+        };
+    }
+
+    /** Whether a message from one origin may go to a subscription of another. It never returns to its link or its spoke cluster. */
+    public static boolean allows(Origin message, Origin subscription) {
+        return row(message.hop()).contains(subscription.hop())
+                && !isSameLink(message, subscription)
+                && !isSameSpokeCluster(message, subscription);
+    }
+
+    private static boolean isSameLink(Origin one, Origin other) {
+        return one.link() != 0 && one.link() == other.link() && !one.isRelayed() && !other.isRelayed();
+    }
+
+    private static boolean isSameSpokeCluster(Origin one, Origin other) {
+        return !one.spokeCluster().isEmpty() && one.spokeCluster().equals(other.spokeCluster());
+    }
+
+    /**
+     * Whether a message may go to a subscription of this node. For a service, the {@link ServiceMode} of the link must allow it, too.
+     * Servers behind a route or a gateway connection apply the imports of an account themselves, so a second import here would duplicate
+     * the request.
+     */
+    public static boolean allows(Hop message, Scope subscription) {
+        return switch (subscription) {
+            case CLUSTER -> true;
+            case SERVICE, NODE, STREAM -> message != MESH;
+            case IMPORT -> message == LOCAL || message == LEAF || message == HUB;
+        };
+    }
+
+    /**
+     * The mode in which a link starts. A leaf node or another cluster sends each request to only one node, so that node serves it. A hub
+     * or a server behind a route sends it to every node that asks for it, so the nodes must first agree on one.
+     */
+    public static ServiceMode initialServiceMode(Hop link) {
+        return link == LEAF || link == SUPER_CLUSTER ? ServiceMode.SERVED : ServiceMode.OFF;
+    }
+}

@@ -1,0 +1,125 @@
+package io.stanchion.gateway.core.router;
+
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.Recipient;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What one link has announced for one pattern. The link belongs to this node or to another one. Thread-safe. */
+public final class LinkInterest {
+    /** Limits each weight and each announced sum. A nats-server keeps one pointer for each unit of weight, with every subject that it caches. */
+    public static final int WEIGHT_MAX = 10_000;
+
+    private final NextHop next;
+    private final Origin origin;
+    private final @Nullable Subject queueGroup;
+    private final Login login;
+    private final int weight;
+    private final long sinceNanos;
+
+    /** Guarded by this. */
+    private @Nullable Destination destination;
+
+    /** The order in which queue groups are served: a rank gets a message only if no member of an earlier rank takes it. */
+    public enum Rank {
+        OWN_CLUSTER,
+        LEAF_LINK,
+        OTHER_CLUSTER
+    }
+
+    /** One announcement as it is reached over one connection. */
+    public static final class Destination implements NextHop.Path {
+        private final NextHop.Path path;
+
+        private Destination(NextHop.Path path) {
+            this.path = path;
+        }
+
+        @Override
+        public boolean isWritable() {
+            return path.isWritable();
+        }
+
+        @Override
+        public boolean hasRoomForResponses() {
+            return path.hasRoomForResponses();
+        }
+    }
+
+    /**
+     * @param next the link, or the node that has it
+     * @param queueGroup null for plain subscriptions
+     * @param weight the number of members; 0 if the link has withdrawn its interest
+     */
+    public LinkInterest(
+            NextHop next, Origin origin, @Nullable Subject queueGroup, Login login, int weight, long sinceNanos) {
+        this.next = next;
+        this.origin = origin;
+        this.queueGroup = queueGroup;
+        this.login = login;
+        this.weight = limited(queueGroup, weight);
+        this.sinceNanos = sinceNanos;
+    }
+
+    /** The weight that counts for an announced one. */
+    public static int limited(@Nullable Subject queueGroup, long weight) {
+        return (int) Math.max(0, Math.min(weight, queueGroup == null ? 1 : WEIGHT_MAX));
+    }
+
+    public NextHop next() {
+        return next;
+    }
+
+    public Origin origin() {
+        return origin;
+    }
+
+    public @Nullable Subject queueGroup() {
+        return queueGroup;
+    }
+
+    public Login login() {
+        return login;
+    }
+
+    public int weight() {
+        return weight;
+    }
+
+    public long sinceNanos() {
+        return sinceNanos;
+    }
+
+    public Rank rank() {
+        if (origin.kind() == Hop.SUPER_CLUSTER) {
+            return Rank.OTHER_CLUSTER;
+        }
+        return origin.kind() == Hop.HUB || origin.isFromLeaf() ? Rank.LEAF_LINK : Rank.OWN_CLUSTER;
+    }
+
+    /** @param recipient null for a message that every subscriber receives */
+    public boolean receivesFor(@Nullable Recipient recipient) {
+        return recipient == null || recipient.includes(login);
+    }
+
+    /** The same object until the connection to the next hop is replaced; null while there is none. */
+    @SuppressWarnings("ReferenceEquality")
+    public synchronized @Nullable Destination destination() {
+        NextHop.Path path = next.path();
+        if (path == null) {
+            return null;
+        }
+        if (destination == null || destination.path != path) {
+            destination = new Destination(path);
+        }
+        return destination;
+    }
+
+    boolean differsOnlyInWeight(LinkInterest other) {
+        return origin.link() == other.origin.link()
+                && origin.spokeCluster().equals(other.origin.spokeCluster())
+                && Objects.equals(queueGroup, other.queueGroup)
+                && next.equals(other.next);
+    }
+}

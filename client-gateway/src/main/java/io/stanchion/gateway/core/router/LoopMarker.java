@@ -1,0 +1,22 @@
+package io.stanchion.gateway.core.router;
+
+import io.stanchion.gateway.core.Subject;
+
+/**
+ * A subject {@code $LDS.<id>}, which a server announces on its leaf links to detect a loop. A server that receives its own marker closes
+ * that link, so anybody who knows a marker can disconnect its owner.
+ *
+ * <p>Therefore a spoke is told another server's marker only if the spoke has announced that marker itself, and a second link has too.
+ * That still reveals a loop: markers travel towards the hubs, and either return to their owner or meet on two paths.
+ */
+public final class LoopMarker {
+    public static final String PREFIX = "$LDS.";
+    private static final Subject START = Subject.of(PREFIX);
+
+    private LoopMarker() {}
+
+    /** Whether this is the marker of any server. */
+    public static boolean isMarker(Subject pattern) {
+        return pattern.startsWith(START);
+    }
+}

@@ -1,0 +1,106 @@
+package io.stanchion.gateway.jetstream;
+
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.proto.jetstream.Advisory;
+import java.util.List;
+
+/** Publishes the advisories of one account as JSON. Thread-safe. */
+final class AdvisoryPublisher {
+    private static final String ADVISORY = "$JS.EVENT.ADVISORY.";
+    private static final String TYPE = "io.nats.jetstream.advisory.v1.";
+
+    /** The heap that a queued advisory takes besides its fields. */
+    private static final int OVERHEAD_BYTES = 512;
+
+    /** Streams store only messages that have a sender. No client chooses the subject of an advisory, so that is safe here. */
+    private static final Sender SERVER = Sender.remote("");
+
+    private final JetStreamContext context;
+    private final String domain;
+
+    private record Format(String subjectPrefix, String type, String action) {
+        static Format of(String event, String type, String action) {
+            return new Format(ADVISORY + event + ".", TYPE + type, action);
+        }
+    }
+
+    record AdvisoryJson(
+            String id,
+            String timestamp,
+            String stream,
+            String consumer,
+            String action,
+            long consumerSeq,
+            long streamSeq,
+            long ackTime,
+            long deliveries,
+            String reason,
+            String leader,
+            List<?> replicas,
+            String domain) {}
+
+    AdvisoryPublisher(JetStreamContext context, String domain) {
+        this.context = context;
+        this.domain = domain;
+    }
+
+    private static Format formatOf(Advisory.Kind kind) {
+        return switch (kind) {
+            case STREAM_CREATED -> Format.of("STREAM.CREATED", "stream_action", "create");
+            case STREAM_UPDATED -> Format.of("STREAM.UPDATED", "stream_action", "modify");
+            case STREAM_DELETED -> Format.of("STREAM.DELETED", "stream_action", "delete");
+            case STREAM_LEADER_ELECTED -> Format.of("STREAM.LEADER_ELECTED", "stream_leader_elected", "");
+            case CONSUMER_CREATED -> Format.of("CONSUMER.CREATED", "consumer_action", "create");
+            case CONSUMER_DELETED -> Format.of("CONSUMER.DELETED", "consumer_action", "delete");
+            case CONSUMER_LEADER_ELECTED -> Format.of("CONSUMER.LEADER_ELECTED", "consumer_leader_elected", "");
+            case MAX_DELIVERIES -> Format.of("CONSUMER.MAX_DELIVERIES", "max_deliver", "");
+            case MESSAGE_NAKED -> Format.of("CONSUMER.MSG_NAKED", "nak", "");
+            case MESSAGE_TERMINATED -> Format.of("CONSUMER.MSG_TERMINATED", "terminated", "");
+            case ACK_SAMPLED ->
+                new Format("$JS.EVENT.METRIC.CONSUMER.ACK.", "io.nats.jetstream.metric.v1.consumer_ack", "");
+            case UNRECOGNIZED -> throw new IllegalArgumentException("an advisory of an unknown kind");
+        };
+    }
+
+    /** Advisories may be lost, like all plain messages. The queued advisories of an account count as the requests of one user. */
+    void publish(Advisory advisory) {
+        Format format = formatOf(advisory.getKind());
+        String consumer = advisory.getConsumer();
+        Subject subject =
+                Subject.of(format.subjectPrefix + advisory.getStream() + (consumer.isEmpty() ? "" : "." + consumer));
+        MemoryCharge charge = context.newCharge(SERVER);
+        if (context.router().hasInterest(subject) && charge.tryResize(OVERHEAD_BYTES + advisory.getSerializedSize())) {
+            context.resources().execute(context.account(), this, () -> {
+                charge.release();
+                context.router()
+                        .publish(new Message(
+                                subject, null, 0, Unpooled.wrappedBuffer(json(advisory, format)), null, SERVER));
+            });
+        }
+    }
+
+    private byte[] json(Advisory advisory, Format format) {
+        ClusterJson cluster = ClusterJson.of(advisory.getCluster());
+        return Json.write(
+                format.type,
+                new AdvisoryJson(
+                        Nuid.next(),
+                        JsonTimes.now(),
+                        advisory.getStream(),
+                        advisory.getConsumer(),
+                        format.action,
+                        advisory.getConsumerSeq(),
+                        advisory.getStreamSeq(),
+                        advisory.getAckNanos(),
+                        advisory.getDeliveries(),
+                        advisory.getReason(),
+                        cluster.leader(),
+                        cluster.replicas(),
+                        domain));
+    }
+}

@@ -1,0 +1,93 @@
+package io.stanchion.gateway.jetstream;
+
+import io.stanchion.proto.jetstream.ApiError;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The subjects of the API that are answered with JSON. */
+enum ApiEndpoint {
+    ACCOUNT_INFO("INFO", 0, "account_info"),
+    STREAM_CREATE("STREAM.CREATE", 1, "stream_create"),
+    STREAM_UPDATE("STREAM.UPDATE", 1, "stream_update"),
+    STREAM_INFO("STREAM.INFO", 1, "stream_info"),
+    STREAM_NAMES("STREAM.NAMES", 0, "stream_names"),
+    STREAM_LIST("STREAM.LIST", 0, "stream_list"),
+    STREAM_DELETE("STREAM.DELETE", 1, "stream_delete"),
+    STREAM_PURGE("STREAM.PURGE", 1, "stream_purge"),
+    STREAM_STEP_DOWN("STREAM.LEADER.STEPDOWN", 1, "stream_leader_stepdown"),
+    MESSAGE_GET("STREAM.MSG.GET", 1, "stream_msg_get"),
+    MESSAGE_DELETE("STREAM.MSG.DELETE", 1, "stream_msg_delete"),
+    /** The stream may be followed by a consumer and its filter. */
+    CONSUMER_CREATE("CONSUMER.CREATE", 1, "consumer_create"),
+    DURABLE_CREATE("CONSUMER.DURABLE.CREATE", 2, "consumer_create"),
+    CONSUMER_INFO("CONSUMER.INFO", 2, "consumer_info"),
+    CONSUMER_NAMES("CONSUMER.NAMES", 1, "consumer_names"),
+    CONSUMER_LIST("CONSUMER.LIST", 1, "consumer_list"),
+    CONSUMER_DELETE("CONSUMER.DELETE", 2, "consumer_delete"),
+    CONSUMER_STEP_DOWN("CONSUMER.LEADER.STEPDOWN", 2, "consumer_leader_stepdown"),
+
+    // These are always refused.
+    STREAM_SNAPSHOT("STREAM.SNAPSHOT", 1, "stream_snapshot"),
+    STREAM_RESTORE("STREAM.RESTORE", 1, "stream_restore"),
+    STREAM_PEER_REMOVE("STREAM.PEER.REMOVE", 1, "stream_remove_peer"),
+    META_STEP_DOWN("META.LEADER.STEPDOWN", 0, "meta_leader_stepdown"),
+    SERVER_REMOVE("SERVER.REMOVE", 0, "meta_server_remove"),
+    CONSUMER_PAUSE("CONSUMER.PAUSE", 2, "consumer_pause"),
+    CONSUMER_UNPIN("CONSUMER.UNPIN", 2, "consumer_unpin"),
+    CONSUMER_RESET("CONSUMER.RESET", 2, "consumer_reset");
+
+    /** The stream, the consumer, and the filter with all its tokens. */
+    private static final int ARGUMENTS_MAX = 3;
+
+    private static final List<ApiEndpoint> ALL = List.of(values());
+
+    private final String path;
+    private final int arguments;
+    private final String type;
+
+    /** @param arguments the names in the subject after the path of the endpoint */
+    record Match(ApiEndpoint endpoint, List<String> arguments) {}
+
+    ApiEndpoint(String path, int arguments, String response) {
+        this.path = path;
+        this.arguments = arguments;
+        this.type = "io.nats.jetstream.api.v1." + response + "_response";
+    }
+
+    /** @param subject without the prefix of the API */
+    static @Nullable Match find(String subject) {
+        for (ApiEndpoint endpoint : ALL) {
+            int end = endpoint.path.length();
+            if (subject.startsWith(endpoint.path) && (subject.length() == end || subject.charAt(end) == '.')) {
+                List<String> found = subject.length() == end
+                        ? List.of()
+                        : List.of(subject.substring(end + 1).split("\\.", ARGUMENTS_MAX));
+                boolean fits = found.size() == endpoint.arguments || (endpoint == CONSUMER_CREATE && !found.isEmpty());
+                return fits ? new Match(endpoint, found) : null;
+            }
+        }
+        return null;
+    }
+
+    String path() {
+        return path;
+    }
+
+    /** The field {@code type} of the response. */
+    String type() {
+        return type;
+    }
+
+    /** The response to a failed request. Some responses keep their fixed fields then. */
+    byte[] failure(ApiError error) {
+        String fields = switch (this) {
+            case STREAM_INFO, STREAM_NAMES, STREAM_LIST, CONSUMER_NAMES, CONSUMER_LIST ->
+                ",\"total\":0,\"offset\":0,\"limit\":0";
+            case STREAM_PURGE -> ",\"purged\":0";
+            default -> "";
+        };
+        return ("{\"type\":\"" + type + "\",\"error\":" + ErrorJson.of(error).toJson() + fields + "}")
+                .getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,141 @@
+package io.stanchion.gateway.jetstream;
+
+import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
+import static io.stanchion.proto.JetStreamError.NOT_SUPPORTED;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import java.util.List;
+import java.util.Map;
+
+/** The configuration of a consumer. The components after {@code metadata} are only read, to refuse what this server does not support. */
+public record ConsumerConfigJson(
+        String durableName,
+        String name,
+        String description,
+        String deliverPolicy,
+        long optStartSeq,
+        String optStartTime,
+        String ackPolicy,
+        long ackWait,
+        long maxDeliver,
+        List<Long> backoff,
+        String filterSubject,
+        List<String> filterSubjects,
+        String replayPolicy,
+        long rateLimitBps,
+        String sampleFreq,
+        long maxWaiting,
+        long maxAckPending,
+        long idleHeartbeat,
+        boolean flowControl,
+        boolean headersOnly,
+        long maxBatch,
+        long maxExpires,
+        long maxBytes,
+        String deliverSubject,
+        String deliverGroup,
+        long inactiveThreshold,
+        @JsonInclude int numReplicas,
+        boolean memStorage,
+        Map<String, String> metadata,
+        String pauseUntil,
+        List<String> priorityGroups,
+        String priorityPolicy,
+        long priorityTimeout,
+        boolean direct,
+        boolean sourcing) {
+    private static final String DELIVER = "DELIVER_";
+    private static final String ACK = "ACK_";
+    private static final String REPLAY = "REPLAY_";
+
+    /** The result is not validated, and has no defaults. */
+    public ConsumerConfig.Builder toProto() throws ApiException {
+        refuseUnsupported();
+        refuseIf(numReplicas < 0, JetStreamError.NEGATIVE_REPLICAS);
+        ConsumerConfig.Builder config = ConsumerConfig.newBuilder()
+                .setDurableName(durableName)
+                .setName(name)
+                .setDescription(description)
+                .setDeliverPolicy(JsonFields.constant(
+                        "deliver_policy", deliverPolicy, ConsumerConfig.DeliverPolicy.values(), DELIVER))
+                .setOptStartSeq(JsonFields.unsigned("opt_start_seq", optStartSeq))
+                .setAckPolicy(JsonFields.constant("ack_policy", ackPolicy, ConsumerConfig.AckPolicy.values(), ACK))
+                .setAckWaitNanos(ackWait)
+                .setMaxDeliver(maxDeliver)
+                .addAllBackoffNanos(backoff)
+                .setFilterSubject(filterSubject)
+                .addAllFilterSubjects(filterSubjects)
+                .setReplayPolicy(
+                        JsonFields.constant("replay_policy", replayPolicy, ConsumerConfig.ReplayPolicy.values(), REPLAY))
+                .setRateLimitBps(JsonFields.unsigned("rate_limit_bps", rateLimitBps))
+                .setSampleFreq(sampleFreq)
+                .setMaxWaiting(maxWaiting)
+                .setMaxAckPending(maxAckPending)
+                .setIdleHeartbeatNanos(idleHeartbeat)
+                .setFlowControl(flowControl)
+                .setHeadersOnly(headersOnly)
+                .setMaxBatch(maxBatch)
+                .setMaxExpiresNanos(maxExpires)
+                .setMaxBytes(maxBytes)
+                .setDeliverSubject(deliverSubject)
+                .setDeliverGroup(deliverGroup)
+                .setInactiveThresholdNanos(inactiveThreshold)
+                .setNumReplicas(numReplicas)
+                .setMemStorage(memStorage)
+                .addAllMetadata(JsonFields.entries(metadata));
+        return optStartTime.isEmpty()
+                ? config
+                : config.setOptStartTimeNanos(JsonTimes.parse("opt_start_time", optStartTime));
+    }
+
+    /** The {@code nats} command always sends {@code pause_until}, with the zero time. */
+    private void refuseUnsupported() throws ApiException {
+        refuseIf(!pauseUntil.isEmpty() && JsonTimes.parse("pause_until", pauseUntil) != 0, NOT_SUPPORTED, "pause_until");
+        refuseIf(!priorityGroups.isEmpty(), NOT_SUPPORTED, "priority_groups");
+        refuseIf(!priorityPolicy.isEmpty() && !priorityPolicy.equals("none"), NOT_SUPPORTED, "priority_policy");
+        refuseIf(priorityTimeout != 0, NOT_SUPPORTED, "priority_timeout");
+        refuseIf(direct, NOT_SUPPORTED, "a direct consumer");
+        refuseIf(sourcing, NOT_SUPPORTED, "sourcing");
+    }
+
+    public static ConsumerConfigJson of(ConsumerConfig config) {
+        return new ConsumerConfigJson(
+                config.getDurableName(),
+                config.getName(),
+                config.getDescription(),
+                JsonFields.word(config.getDeliverPolicy(), DELIVER),
+                config.getOptStartSeq(),
+                config.hasOptStartTimeNanos() ? JsonTimes.format(config.getOptStartTimeNanos()) : "",
+                JsonFields.word(config.getAckPolicy(), ACK),
+                config.getAckWaitNanos(),
+                config.getMaxDeliver(),
+                config.getBackoffNanosList(),
+                config.getFilterSubject(),
+                config.getFilterSubjectsList(),
+                JsonFields.word(config.getReplayPolicy(), REPLAY),
+                config.getRateLimitBps(),
+                config.getSampleFreq(),
+                config.getMaxWaiting(),
+                config.getMaxAckPending(),
+                config.getIdleHeartbeatNanos(),
+                config.getFlowControl(),
+                config.getHeadersOnly(),
+                config.getMaxBatch(),
+                config.getMaxExpiresNanos(),
+                config.getMaxBytes(),
+                config.getDeliverSubject(),
+                config.getDeliverGroup(),
+                config.getInactiveThresholdNanos(),
+                config.getNumReplicas(),
+                config.getMemStorage(),
+                JsonFields.metadata(config.getMetadataList()),
+                "",
+                List.of(),
+                "",
+                0,
+                false,
+                false);
+    }
+}

@@ -1,0 +1,243 @@
+package io.stanchion.gateway.jetstream;
+
+import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.LinkAsSender;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.PublishOrder;
+import io.stanchion.gateway.core.Sender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.service.Caller;
+import io.stanchion.gateway.service.LinkAllowance;
+import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.Varints;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.StreamCommand;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message that waits for its PubAck. Tens of thousands may wait, so its bytes are released as soon as the record is written. Owned by the log,
+ * one thread at a time.
+ */
+final class PendingStreamPublication implements StreamPublication, Runnable {
+    private static final byte[] NOTHING = {};
+
+    /** The tags and lengths of the conditions in the log entry, and their numbers. */
+    private static final int CONDITIONS_BYTES = 48;
+
+    private final StreamCapture stream;
+    private final Subject subject;
+    private final @Nullable ReplyAddress ackTo;
+    private final PublishConditions.@Nullable Builder conditions;
+    private final Publishers.Publisher publisher;
+    private final PublishOrder order;
+    private final @Nullable LinkAsSender link;
+    private final long linkEpoch;
+    private final StreamCommand command;
+    private final int recordBytes;
+    private final int overheadBytes;
+    private final long arrivedNanos = System.nanoTime();
+    private byte[] record;
+
+    /** A retained slice of the message, which keeps its memory reserved. */
+    private @Nullable ByteBuf largeData;
+
+    /** Must be called during the delivery of the message, on the same thread. */
+    PendingStreamPublication(
+            StreamCapture stream,
+            Message message,
+            @Nullable ReplyAddress ackTo,
+            PublishConditions.@Nullable Builder conditions) {
+        Sender sender = Objects.requireNonNull(message.sender());
+        ByteBuf content = message.content();
+        int dataBytes = content.readableBytes() - message.headerBytes();
+        boolean isLarge = dataBytes > LargeRecord.INLINE_BYTES_MAX;
+        this.stream = stream;
+        this.subject = message.subject();
+        this.ackTo = ackTo;
+        this.conditions = conditions;
+        this.publisher = stream.context().publishers().of(sender);
+        this.order = sender.publishOrder();
+        this.link = Caller.linkOf(message);
+        this.linkEpoch = link == null ? 0 : link.epoch();
+        this.command = isLarge
+                ? stream.command().toBuilder()
+                        .setUser(sender.user())
+                        .setSource(sender.source())
+                        .build()
+                : stream.command();
+        this.largeData =
+                isLarge ? content.retainedSlice(content.readerIndex() + message.headerBytes(), dataBytes) : null;
+        this.record = recordOf(message, stream.transform(subject), isLarge ? 0 : dataBytes);
+        this.recordBytes = record.length;
+        this.overheadBytes = stream.fullName().length()
+                + (ackTo == null ? 0 : ackTo.subject().length())
+                + (conditions == null ? 0 : CONDITIONS_BYTES + message.headerBytes());
+    }
+
+    /** The only copy of the payload before the one into the log entry. */
+    private static byte[] recordOf(Message message, Subject subject, int dataBytes) {
+        ByteBuf content = message.content();
+        int headerBytes = message.headerBytes();
+        byte[] record = new byte[StreamRecords.length(subject.length(), headerBytes, dataBytes)];
+        int position = 0;
+        if (dataBytes > 0) {
+            position = writeHead(StreamRecords.DATA_TAG, dataBytes, record, position);
+            content.getBytes(content.readerIndex() + headerBytes, record, position, dataBytes);
+        }
+        position = writeHead(StreamRecords.SUBJECT_TAG, subject.length(), record, position + dataBytes);
+        subject.writeTo(record, position);
+        if (headerBytes > 0) {
+            position = writeHead(StreamRecords.HEADERS_TAG, headerBytes, record, position + subject.length());
+            content.getBytes(content.readerIndex(), record, position, headerBytes);
+        }
+        return record;
+    }
+
+    private static int writeHead(byte tag, int length, byte[] target, int offset) {
+        target[offset] = tag;
+        return Varints.write(length, target, offset + 1);
+    }
+
+    /** Appends the message as soon as it cannot overtake those of an earlier connection. */
+    void submit() {
+        if (ackTo == null) {
+            publisher.onSilentPublishBegun();
+        }
+        order.submit(this);
+    }
+
+    @Override
+    public void run() {
+        StreamLog log = stream.context().log();
+        if (link == null || LinkAllowance.admit(link, linkBytes(), log)) {
+            log.publish(this);
+        } else {
+            onRefused(LinkAllowance.OVERLOADED);
+        }
+    }
+
+    private int linkBytes() {
+        return recordBytes + overheadBytes + LinkAllowance.REQUEST_BYTES;
+    }
+
+    @Override
+    public StreamCommand command() {
+        return command;
+    }
+
+    @Override
+    public PublishConditions.@Nullable Builder conditions() {
+        return conditions;
+    }
+
+    @Override
+    public String channel() {
+        return stream.fullName();
+    }
+
+    @Override
+    public String publisher() {
+        return publisher.name();
+    }
+
+    @Override
+    public long linkEpoch() {
+        return linkEpoch;
+    }
+
+    @Override
+    public @Nullable ByteBuf largeData() {
+        return largeData;
+    }
+
+    @Override
+    public int recordBytes() {
+        return recordBytes;
+    }
+
+    @Override
+    public int overheadBytes() {
+        return overheadBytes;
+    }
+
+    @Override
+    public void writeRecord(byte[] target, int offset) {
+        System.arraycopy(record, 0, target, offset, recordBytes);
+        releaseContent();
+    }
+
+    private void releaseContent() {
+        record = NOTHING;
+        if (largeData != null) {
+            largeData.release();
+            largeData = null;
+        }
+    }
+
+    @Override
+    public void onStored(long sequence) {
+        stream.context().traffic().onStored(System.nanoTime() - arrivedNanos);
+        if (ackTo != null) {
+            stream.context().responses().send(ackTo, stream.acks().stored(sequence));
+        }
+        end();
+    }
+
+    @Override
+    public void onDuplicate(long sequence) {
+        if (ackTo != null) {
+            stream.context().responses().send(ackTo, stream.acks().duplicate(sequence));
+        }
+        end();
+    }
+
+    @Override
+    public void onError(ApiError error) {
+        sendError(error);
+        end();
+    }
+
+    @Override
+    public void onRefused(Refusal reason) {
+        releaseContent();
+        ApiError error = JetStreamError.ofRefusal(reason);
+        if (link == null) {
+            sendError(error);
+        } else if (ackTo != null) {
+            stream.context()
+                    .refusals()
+                    .send(link, linkEpoch, reason, overheadBytes + LinkAllowance.REQUEST_BYTES, () -> sendError(error));
+        }
+        end();
+    }
+
+    /** A replica that is behind still listens for a deleted stream. */
+    private void sendError(ApiError error) {
+        if (ackTo == null) {
+            return;
+        }
+        Responses responses = stream.context().responses();
+        if (JetStreamError.of(error) == JetStreamError.STREAM_NOT_FOUND) {
+            responses.sendNoResponders(ackTo, subject);
+        } else {
+            responses.send(ackTo, stream.acks().refused(error));
+        }
+    }
+
+    private void end() {
+        if (link != null) {
+            link.addPendingBytes(-linkBytes());
+        }
+        if (ackTo == null) {
+            publisher.onSilentPublishEnded();
+        }
+        order.onAnswered();
+    }
+}

@@ -1,0 +1,22 @@
+package io.stanchion.gateway.jetstream;
+
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.FencedRefusals;
+import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.gateway.service.StreamLog;
+
+/**
+ * What the streams of one account need to store messages.
+ *
+ * @param domain empty for none
+ */
+public record PublishContext(
+        String account,
+        String domain,
+        Router router,
+        StreamLog log,
+        FencedRefusals refusals,
+        Responses responses,
+        Publishers publishers,
+        MessageCounters traffic,
+        ChannelAccess channelAccess) {}

@@ -1,0 +1,68 @@
+package io.stanchion.gateway.jetstream;
+
+import io.stanchion.gateway.core.Message;
+import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.stream.PublishConditions;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what the headers of a published message ask of its stream. */
+final class PublishHeaders {
+    private PublishHeaders() {}
+
+    /**
+     * Returns null if the headers ask for nothing.
+     *
+     * @throws ApiException if they ask for what no stream allows
+     */
+    static PublishConditions.@Nullable Builder read(Message message, String stream) throws ApiException {
+        ApiException.refuseIf(message.headerBytes() > Headers.BYTES_MAX, JetStreamError.HEADERS_TOO_LARGE);
+        PublishConditions.Builder conditions = PublishConditions.newBuilder();
+        Headers headers = new Headers(message);
+        boolean isAnySet = false;
+        while (headers.next()) {
+            isAnySet |= !headers.value().isEmpty() && read(headers, stream, conditions);
+        }
+        ApiException.refuseIf(
+                !conditions.getExpectedSubject().isEmpty() && !conditions.hasExpectedLastSubjectSequence(),
+                JetStreamError.SUBJECT_SEQUENCE_MISSING);
+        return isAnySet ? conditions : null;
+    }
+
+    /** Returns false if the header is no condition. */
+    private static boolean read(Headers header, String stream, PublishConditions.Builder conditions)
+            throws ApiException {
+        switch (header.name()) {
+            case "Msg-Id" -> conditions.setMessageId(header.value());
+            case "Expected-Stream" -> {
+                return conditions.setWrongStream(!header.text().equals(stream)).getWrongStream();
+            }
+            case "Expected-Last-Sequence" -> conditions.setExpectedLastSequence(Headers.parseNumber(header.text()));
+            case "Expected-Last-Subject-Sequence" ->
+                conditions.setExpectedLastSubjectSequence(Headers.parseNumber(header.text()));
+            case "Expected-Last-Subject-Sequence-Subject" -> {
+                ApiException.refuseIf(!JetStreamNames.isPattern(header.text()), JetStreamError.BAD_REQUEST);
+                conditions.setExpectedSubject(header.text());
+            }
+            case "Expected-Last-Msg-Id" -> conditions.setExpectedLastMessageId(header.value());
+            case "Rollup" -> conditions.setRollup(rollupOf(header.text()));
+            case "TTL" -> throw new ApiException(JetStreamError.MESSAGE_TTL_DISABLED);
+            case "Batch-Id" -> throw new ApiException(JetStreamError.ATOMIC_PUBLISH_DISABLED);
+            case "Incr" -> throw new ApiException(JetStreamError.COUNTERS_DISABLED);
+            case "Schedule" -> throw new ApiException(JetStreamError.SCHEDULES_DISABLED);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static PublishConditions.Rollup rollupOf(String value) throws ApiException {
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "sub" -> PublishConditions.Rollup.SUBJECT;
+            case "all" -> PublishConditions.Rollup.ALL;
+            default -> throw new ApiException(JetStreamError.ROLLUP_INVALID, GoQuote.quote(value));
+        };
+    }
+}

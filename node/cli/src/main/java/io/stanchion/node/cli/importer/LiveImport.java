@@ -1,0 +1,234 @@
+package io.stanchion.node.cli.importer;
+
+import io.stanchion.node.oldstore.ImportBatcher;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Follows a running server. Each round lists its channels, copies the new messages, deletes those that it has deleted, and stores the positions of
+ * its durables. It can be interrupted and repeated at any time, because the log knows how far each channel has come.
+ */
+public final class LiveImport {
+    private static final long PAUSE_MILLIS = 400;
+    private static final Duration OUTAGE_MAX = Duration.ofMinutes(15);
+
+    private final RunningServer server;
+    private final String account;
+    private final ImportBatcher importBatcher;
+    private final Listener listener;
+    private final Map<String, ChannelCopy> copies = new TreeMap<>();
+    private final Set<String> failing = new TreeSet<>();
+    private List<String> clients = List.of();
+    private long usedNanos = System.nanoTime();
+
+    /** Whether all channels were complete, and confirmed by the log, after the old server was used last. */
+    private boolean isConfirmed;
+
+    /** When the import ends. */
+    public enum End {
+        /** When it is interrupted. */
+        NEVER(0),
+        /** When the old server has no clients, and everything is copied. */
+        WITHOUT_CLIENTS(1),
+        /** When its clients have done nothing for a while, and everything is copied. */
+        WHEN_IDLE(10);
+
+        private final int idleSeconds;
+
+        End(int idleSeconds) {
+            this.idleSeconds = idleSeconds;
+        }
+    }
+
+    /** Receives the progress of the import. */
+    public interface Listener {
+        /**
+         * @param lag messages of the old server that are not copied yet
+         * @param clients connected to the old server
+         */
+        void onProgress(int channels, long lag, List<String> clients);
+
+        void onWarning(String sentence);
+    }
+
+    /**
+     * What the cluster has stored of a channel.
+     *
+     * @param first {@code last + 1} if there are no messages
+     * @param failure empty if the channel is complete
+     */
+    public record Result(String channel, long first, long last, int durables, String failure, List<String> notes) {
+        public long messages() {
+            return Math.max(0, last - first + 1);
+        }
+    }
+
+    private LiveImport(RunningServer server, String account, ImportBatcher importBatcher, Listener listener) {
+        this.server = server;
+        this.account = account;
+        this.importBatcher = importBatcher;
+        this.listener = listener;
+    }
+
+    /**
+     * Blocks until the end.
+     *
+     * @param account that gets the channels and durables; empty for the home account
+     * @throws IOException if the cluster does not answer, or the old server has not answered for a long time
+     */
+    public static List<Result> follow(RunningServer server, String account, ClusterLog log, End end, Listener listener)
+            throws IOException, InterruptedException {
+        try (ImportBatcher importBatcher = new ImportBatcher(log)) {
+            return new LiveImport(server, account, importBatcher, listener).follow(end);
+        }
+    }
+
+    /** What an import that begins and ends now would store. */
+    public static List<Result> check(RunningServer server) throws IOException, InterruptedException {
+        List<Result> results = new ArrayList<>();
+        for (SourceChannel channel : server.channels(List.of()).values()) {
+            List<String> notes = channel.durables().stream()
+                    .map(AckFloor::of)
+                    .filter(floor -> floor.repeated(channel.first()) > 0)
+                    .map(floor -> DurableCopies.repetition(floor, channel.first()))
+                    .toList();
+            results.add(new Result(
+                    channel.name(),
+                    channel.first(),
+                    channel.last(),
+                    channel.durables().size(),
+                    "",
+                    notes));
+        }
+        return results;
+    }
+
+    private List<Result> follow(End end) throws IOException, InterruptedException {
+        long answeredNanos = System.nanoTime();
+        String outage = "";
+        while (true) {
+            try {
+                list(end);
+                if (!outage.isEmpty()) {
+                    listener.onWarning("the old server answers again");
+                    outage = "";
+                }
+                boolean isIdle =
+                        end != End.NEVER && System.nanoTime() - usedNanos > TimeUnit.SECONDS.toNanos(end.idleSeconds);
+                if (isIdle && isConfirmed) {
+                    return copies.values().stream().map(ChannelCopy::result).toList();
+                }
+                boolean hasMore = copy(isIdle);
+                isConfirmed = isIdle && copies.values().stream().allMatch(ChannelCopy::isSettled);
+                answeredNanos = System.nanoTime();
+                TimeUnit.MILLISECONDS.sleep(hasMore ? 0 : PAUSE_MILLIS);
+            } catch (SourceException e) {
+                outage = onOutage(e, outage, answeredNanos);
+            }
+        }
+    }
+
+    /** Returns the reason of the outage. */
+    private String onOutage(SourceException failure, String reported, long answeredNanos)
+            throws IOException, InterruptedException {
+        String reason = String.valueOf(failure.getMessage());
+        importBatcher.flush();
+        onUsed();
+        if (System.nanoTime() - answeredNanos > OUTAGE_MAX.toNanos()) {
+            throw new IOException(
+                    reason + ". Gave up after " + OUTAGE_MAX.toMinutes()
+                            + " minutes; repeat the import, which continues where it was",
+                    failure);
+        } else if (!reason.equals(reported)) {
+            listener.onWarning(reason + "; trying again");
+        }
+        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        return reason;
+    }
+
+    private void list(End end) throws SourceException, InterruptedException {
+        clients = server.clients(); // first, so that the list has all that a client did before it left
+        Map<String, SourceChannel> listed =
+                server.channels(existing().stream().map(ChannelCopy::channel).toList());
+        boolean isUsed = end == End.WITHOUT_CLIENTS && !clients.isEmpty();
+        for (SourceChannel channel : listed.values()) {
+            isUsed |= !copies.containsKey(channel.name());
+            isUsed |= copies.computeIfAbsent(
+                            channel.name(), name -> new ChannelCopy(channel, account, server, importBatcher))
+                    .onListed(channel);
+        }
+        if (isUsed) {
+            onUsed();
+        }
+        copies.forEach((name, copy) -> {
+            if (!listed.containsKey(name)) {
+                copy.onDeletedAtSource();
+            }
+            warnOnce(name, copy.failure());
+        });
+    }
+
+    private void onUsed() {
+        usedNanos = System.nanoTime();
+        isConfirmed = false;
+    }
+
+    private void warnOnce(String channel, String failure) {
+        if (failure.isEmpty()) {
+            failing.remove(channel);
+        } else if (failing.add(channel)) {
+            listener.onWarning(channel + ": " + failure);
+        }
+    }
+
+    /**
+     * Returns whether a channel has left messages for the next round.
+     *
+     * @param mayBeLast whether to ask the log about all channels, so that the result says what is stored now
+     */
+    private boolean copy(boolean mayBeLast) throws IOException, InterruptedException {
+        List<ChannelCopy> channels = existing();
+        for (ChannelCopy copy : channels) {
+            if (mayBeLast || copy.needsProbe()) {
+                copy.probe();
+            }
+        }
+        importBatcher.flush();
+        listener.onProgress(
+                channels.size(), channels.stream().mapToLong(ChannelCopy::lag).sum(), clients);
+        boolean hasMore = false;
+        for (ChannelCopy copy : channels) {
+            hasMore |= copy.copyMessages();
+        }
+        trim(channels);
+        for (ChannelCopy copy : channels) {
+            copy.copyDurables();
+        }
+        importBatcher.flush();
+        return hasMore;
+    }
+
+    private void trim(List<ChannelCopy> channels) throws IOException, InterruptedException {
+        boolean isAny = true;
+        while (isAny) {
+            importBatcher.flush();
+            isAny = false;
+            for (ChannelCopy copy : channels) {
+                isAny |= copy.trim();
+            }
+        }
+    }
+
+    private List<ChannelCopy> existing() {
+        return copies.values().stream()
+                .filter(copy -> !copy.isDeletedAtSource())
+                .toList();
+    }
+}

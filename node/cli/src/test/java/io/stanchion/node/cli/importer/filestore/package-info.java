@@ -1,4 +1,0 @@
-@NullUnmarked
-package io.stanchion.node.cli.importer.filestore;
-
-import org.jspecify.annotations.NullUnmarked;

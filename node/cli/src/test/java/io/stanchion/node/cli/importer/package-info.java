@@ -1,0 +1,4 @@
+@NullUnmarked
+package io.stanchion.node.cli.importer;
+
+import org.jspecify.annotations.NullUnmarked;

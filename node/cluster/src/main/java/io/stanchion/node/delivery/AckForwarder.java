@@ -1,0 +1,185 @@
+package io.stanchion.node.delivery;
+
+import io.stanchion.gateway.core.MessageBus;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.node.peer.MeshFrames;
+import io.stanchion.proto.peer.AcksCommitted;
+import io.stanchion.proto.peer.AcksFrame;
+import io.stanchion.proto.peer.AcksRequest;
+import io.stanchion.proto.peer.MeshFrame;
+import io.stanchion.proto.peer.PrefetchFrame;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the uncommitted acks of all nodes with the leader. Implements both sides: it forwards the acks of this node's clients to the
+ * leader, and represents all gateways when this node leads. Thread-safe.
+ */
+public final class AckForwarder implements UncommittedAcks.LeaderPath, AckSources {
+    private static final int SOON_MILLIS = 5;
+
+    private final String nodeId;
+    private final Supplier<String> leaderId;
+    private final MeshFrames peers;
+    private final Supplier<Leadership> leadership;
+    private final LongConsumer onNewTerm;
+    private final UncommittedAcks uncommitted;
+    private final Function<String, MessageBus> clients;
+    private final PrefetchBuffers prefetchBuffers;
+    private final Timers timers;
+
+    /**
+     * @param leaderId the node ID of the leader; empty if none is known
+     * @param leadership this node's own, for the time when it leads
+     * @param onNewTerm receives the term of a new leader: deliveries of earlier ones must not reach clients any more
+     * @param clients returns the bus of an account; the empty name is the home account
+     * @param firstFrame as in {@link UncommittedAcks}
+     */
+    public AckForwarder(
+            String nodeId,
+            Supplier<String> leaderId,
+            MeshFrames peers,
+            Supplier<Leadership> leadership,
+            LongConsumer onNewTerm,
+            Function<String, MessageBus> clients,
+            Timers timers,
+            long firstFrame) {
+        this.nodeId = nodeId;
+        this.leaderId = leaderId;
+        this.peers = peers;
+        this.leadership = leadership;
+        this.onNewTerm = onNewTerm;
+        this.clients = clients;
+        this.timers = timers;
+        this.prefetchBuffers = new PrefetchBuffers(clients, System::nanoTime);
+        this.uncommitted = new UncommittedAcks(this, prefetchBuffers, firstFrame, System::nanoTime);
+    }
+
+    /** Receives the acks of this node's clients. */
+    public UncommittedAcks uncommitted() {
+        return uncommitted;
+    }
+
+    // The path to the leader
+
+    @Override
+    public void executeSoon(Runnable task) {
+        timers.schedule(SOON_MILLIS, task);
+    }
+
+    @Override
+    public boolean execute(Runnable task) {
+        String leader = leaderId.get();
+        if (leader.equals(nodeId)) {
+            return leadership.get().execute(task);
+        }
+        if (leader.isEmpty()) {
+            return peers.connected().stream().anyMatch(peerId -> peers.execute(peerId, task));
+        }
+        return peers.execute(leader, task);
+    }
+
+    /**
+     * If Raft knows no leader, every peer gets the frame, and those that do not lead drop it. A node whose Raft connections are cut may still
+     * receive a leader's deliveries over the mesh. Without the acks, the leader would redeliver them, or make dead letters of them.
+     */
+    @Override
+    public void send(AcksFrame frame) {
+        String leader = leaderId.get();
+        if (leader.isEmpty()) {
+            peers.connected().forEach(peerId -> sendTo(peerId, frame));
+        } else {
+            sendTo(leader, frame);
+        }
+    }
+
+    private void sendTo(String leader, AcksFrame frame) {
+        if (leader.equals(nodeId)) {
+            leadership.get().onAcks(nodeId, frame);
+        } else {
+            peers.send(leader, MeshFrame.newBuilder().setAcks(frame).build());
+        }
+    }
+
+    // Frames from other nodes
+
+    /** A peer has sent a frame about acks or prefetch buffers. */
+    public void onFrame(String peerId, MeshFrame frame) {
+        switch (frame.getFrameCase()) {
+            case ACKS -> leadership.get().onAcks(peerId, frame.getAcks());
+            case ACKS_REQUEST -> answer(peerId, frame.getAcksRequest().getTerm());
+            case ACKS_COMMITTED -> uncommitted.forget(frame.getAcksCommitted().getNumbersList());
+            case PREFETCH -> take(frame.getPrefetch());
+            default -> throw new IllegalArgumentException("not about acks: " + frame.getFrameCase());
+        }
+    }
+
+    private void take(PrefetchFrame frame) {
+        PrefetchBuffers.Delivered last = prefetchBuffers.onFrame(frame);
+        if (last != null) {
+            uncommitted.reportDelivered(frame.getAckInbox(), last);
+        }
+    }
+
+    /** Fence before answering: a leader that has all answers then knows that no earlier leader can reach clients. */
+    private void answer(String leader, long term) {
+        onNewTerm.accept(term);
+        prefetchBuffers.onNewTerm(term);
+        uncommitted.framesForNewLeader(term).forEach(frame -> sendTo(leader, frame));
+    }
+
+    // For this node as the leader
+
+    @Override
+    public Set<String> ask(long term) {
+        Set<String> asked = new HashSet<>(peers.connected());
+        MeshFrame wanted = MeshFrame.newBuilder()
+                .setAcksRequest(AcksRequest.newBuilder().setTerm(term))
+                .build();
+        asked.forEach(peerId -> peers.send(peerId, wanted));
+        asked.add(nodeId);
+        answer(nodeId, term);
+        return asked;
+    }
+
+    @Override
+    public @Nullable String prefetchNode(String account, String inbox) {
+        if (!(clients.apply(account) instanceof Router router)) {
+            return null; // an external NATS server does not report where its clients are
+        }
+        Subject subject = Subject.of(inbox);
+        if (router.isOnSeveralNodes(subject)) {
+            return null; // one of the subscribers may be another user
+        }
+        String gateway = router.nodeOf(subject, nodeId);
+        return gateway == null || gateway.equals(nodeId) || peers.supportsPrefetch(gateway) ? gateway : null;
+    }
+
+    @Override
+    public void sendPrefetch(String gateway, PrefetchFrame frame) {
+        if (gateway.equals(nodeId)) {
+            take(frame);
+        } else {
+            peers.send(gateway, MeshFrame.newBuilder().setPrefetch(frame).build());
+        }
+    }
+
+    @Override
+    public void recorded(String gateway, List<Long> frames) {
+        if (gateway.equals(nodeId)) {
+            uncommitted.forget(frames);
+        } else {
+            AcksCommitted recorded =
+                    AcksCommitted.newBuilder().addAllNumbers(frames).build();
+            peers.send(
+                    gateway, MeshFrame.newBuilder().setAcksCommitted(recorded).build());
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.stanchion.node.delivery;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * Decides whether another leader may have been elected without this one knowing. A leader delivers from memory, so the log does not stop an
+ * old leader that has lost contact with the others. It stops by itself when it has not heard from a majority for a while; that is shorter
+ * than an election takes. Owned by the thread {@code leader-term}.
+ */
+public final class LeaderLease {
+    /** Polls per minimum election timeout. */
+    private static final int POLLS_PER_ELECTION = 8;
+
+    private final BooleanSupplier isHeard;
+    private final Clocks clocks;
+    private final long pollNanos;
+    private long nextPoll;
+    private boolean isValid;
+
+    /** @param isHeard whether a majority has answered within three quarters of the shortest election timeout */
+    public LeaderLease(BooleanSupplier isHeard, long electionNanosMin, Clocks clocks) {
+        this.isHeard = isHeard;
+        this.clocks = clocks;
+        this.pollNanos = electionNanosMin / POLLS_PER_ELECTION;
+        this.nextPoll = clocks.monotonicNanos();
+    }
+
+    /** To be called before each message. Queries Ratis only periodically, because the query is expensive. */
+    public boolean isValid() {
+        long now = clocks.monotonicNanos();
+        if (now - nextPoll >= 0) {
+            isValid = isHeard.getAsBoolean();
+            nextPoll = now + pollNanos;
+        }
+        return isValid;
+    }
+
+    /** When an expired lease may be valid again; {@link Deadlines#NONE} if it is valid. */
+    public long next() {
+        return isValid ? Deadlines.NONE : nextPoll;
+    }
+}

@@ -1,0 +1,5 @@
+/** Background tasks that survive their own failures. */
+@NullMarked
+package io.stanchion.node.lifecycle;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,15 @@
+package io.stanchion.node.peer;
+
+/**
+ * The settings of a {@link PeerMesh}.
+ *
+ * @param queuedBytesMax the limit of the queue for one peer
+ * @param stalledMillisMax the stream to a peer that reads nothing for this long is replaced
+ * @param homeAccount the account that frames of the streaming service name with an empty string
+ */
+public record MeshSettings(long queuedBytesMax, long stalledMillisMax, String homeAccount) {
+    /** The defaults of {@code max_pending} and {@code write_deadline}, which nats-server applies to its routes. */
+    public static MeshSettings defaults(String homeAccount) {
+        return new MeshSettings(64L << 20, 10_000, homeAccount);
+    }
+}

@@ -1,6 +1,0 @@
-package io.stanchion.node.peer.mesh;
-
-import io.stanchion.gateway.core.forwarding.NextHop;
-
-/** The two streams between this node and a peer. No frame is lost between two moments at which the connections are equal. */
-public record MeshConnection(NextHop.Path outgoing, Object incoming) {}

@@ -1,0 +1,105 @@
+package io.stanchion.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.stanchion.node.raft.LogReports;
+import io.stanchion.node.storage.DataDirectory;
+import io.stanchion.node.storage.LogFiles;
+import io.stanchion.node.storage.StoredLog;
+import io.stanchion.proto.peer.EntryPosition;
+import io.stanchion.proto.peer.LogReport;
+import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.store.LogPosition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Node a starts after a power failure with the entries up to 9. There is no leader. */
+class LogInDoubtTest extends MembershipFixture {
+    @ParameterizedTest
+    @ValueSource(strings = {"a,b", "b"})
+    void shouldStartWithoutALeaderIfItMayJustHaveBeenAdded(String appliedMembers) throws Exception {
+        startWith(appliedMembers.split(",", -1));
+        data.enter(DataDirectory.Stage.JOINING);
+        reportLog("b", 12);
+
+        membership("b").mayVote();
+
+        assertThat(data.marks().mayElect(new LogPosition(1, 11))).isFalse();
+        assertThat(data.marks().mayElect(new LogPosition(1, 12))).isTrue();
+        assertThat(LogReports.beforeStart(data).getState()).isEqualTo(LogReport.State.USABLE);
+    }
+
+    @Test
+    void shouldWaitForAnAbsentVoterWhileJoiningUntilTheVoteIsForced() throws Exception {
+        startWith("a", "b", "c");
+        data.enter(DataDirectory.Stage.JOINING);
+        reportLog("b", 9);
+        others.node("c").isUp = false;
+        assertThatThrownBy(membership("b", "c")::mayVote).isInstanceOf(InterruptedException.class);
+
+        StoredLog.forceVote(directory);
+        membership("b", "c").mayVote();
+
+        assertThat(data.marks().doubt()).isEmpty();
+        assertThat(data.log().isVoteForced()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"corrupt", "deleted", "caught up"})
+    void shouldForgetAForcedVoteOnceTheLogIs(String state) throws Exception {
+        startWith("a", "b");
+        StoredLog.forceVote(directory);
+        switch (state) {
+            case "corrupt" -> data.markForQuarantine("a wrong checksum");
+            case "deleted" -> data.deleteLog();
+            default -> data.marks().commit(new LogPosition(1, 10));
+        }
+        assertThat(data.log().isVoteForced()).isFalse();
+    }
+
+    @Test
+    void shouldAskForTheUpgradeOfANodeThatCannotReportItsLog() throws Exception {
+        startWith("a", "b");
+        Membership membership = membership("b");
+        others.onCall = () -> stopped = !membership.waitingFor().isEmpty();
+        assertThatThrownBy(membership::mayVote).isInstanceOf(InterruptedException.class);
+        assertThat(membership.waitingFor()).contains("of b about its log", "upgrade that node");
+    }
+
+    @Test
+    void shouldRememberWhereTheTermsOfACheckpointBegan() throws Exception {
+        startWith("a", "b");
+        List<LogPosition> starts = List.of(new LogPosition(1, 0), new LogPosition(2, 31));
+        data.log().storeMarks();
+        data.marks().adoptTermStarts(starts);
+        data.marks().commit(new LogPosition(2, 5_000));
+        cutPower();
+        assertThat(data.marks().termStarts()).isEqualTo(starts);
+    }
+
+    /** The node gives up where it would wait. */
+    private void startWith(String... members) throws IOException {
+        LogFiles.write(data, 9, 9, List.of(members));
+        cutPower();
+        stopped = true;
+    }
+
+    private void cutPower() throws IOException {
+        data.close();
+        LogFiles.cutPower(directory);
+        data = DataDirectory.open(directory, "orders", "a", Encryption.off(), 1);
+    }
+
+    private void reportLog(String nodeId, long last) {
+        others.node(nodeId).log = Optional.of(LogReport.newBuilder()
+                .setState(LogReport.State.USABLE)
+                .setTerm(1)
+                .setEnd(EntryPosition.newBuilder().setTerm(1).setIndex(last))
+                .build());
+    }
+}

@@ -1,0 +1,133 @@
+package io.stanchion.node.config.settings;
+
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.link.leaf.LeafConfig;
+import io.stanchion.gateway.link.leaf.LeafRemote;
+import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.NkeyPair;
+import io.stanchion.node.config.security.AuthorizationType;
+import io.stanchion.node.config.syntax.ConfigErrors;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.FeaturePredicate;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.Secret;
+import io.stanchion.node.config.type.ValueTypes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The list {@code leafnodes.remotes}. */
+public final class LeafRemotesType extends NestedType<List<RemoteEntry>> {
+    private static final UrlsType URLS = new UrlsType(LeafConfig.PORT);
+    private static final Duration FIRST_INFO_TIMEOUT = Duration.ofMillis(LeafRemote.FIRST_INFO_TIMEOUT_MILLIS);
+
+    /** The keys of nats-server without effect, with the reason. */
+    private static final Map<String, String> IGNORED = new TreeMap<>(Map.of(
+            "compression", "links are not compressed",
+            "jetstream_cluster_migrate js_cluster_migrate", "streams do not move between nodes",
+            "ws_compression ws_compress websocket_compression websocket_compress", "links do not use WebSockets",
+            "ws_no_masking websocket_no_masking", "links do not use WebSockets"));
+
+    LeafRemotesType() {
+        super("a list like [{ url: \"nats://host:7422\" }]");
+    }
+
+    /** @param remotes a valid value of this type */
+    public static void warnOfIgnoredKeys(ConfigValue remotes, ConfigErrors errors) {
+        for (ConfigValue element : blocks(remotes, new ArrayList<>())) {
+            BlockReader block = new BlockReader(element, new ArrayList<>());
+            IGNORED.forEach((names, reason) -> {
+                ConfigValue value = block.take(names);
+                if (value != null && !FeaturePredicate.isOff(value)) {
+                    errors.warn(
+                            value.location(),
+                            "leafnodes.remotes: " + names.split(" ", -1)[0] + ": no effect here: " + reason);
+                }
+            });
+        }
+    }
+
+    @Override
+    List<RemoteEntry> read(ConfigValue value, List<Fault> faults) {
+        return blocks(value, faults).stream()
+                .map(element -> remote(new BlockReader(element, faults), faults))
+                .toList();
+    }
+
+    private static RemoteEntry remote(BlockReader block, List<Fault> faults) {
+        RemoteEntry remote = new RemoteEntry(
+                URLS.takeFrom(block),
+                text(block, "account local"),
+                text(block, "credentials creds"),
+                new Secret(text(block, "nkey seed")),
+                RemoteTls.takeFrom(block, "leafnodes.remotes", faults),
+                subjects(block, "deny_imports deny_import"),
+                subjects(block, "deny_exports deny_export"),
+                flag(block, "no_randomize dont_randomize"),
+                flag(block, "ignore_discovered_servers"),
+                seconds(block, "first_info_timeout", FIRST_INFO_TIMEOUT),
+                block.take("dial_timeout", new AuthorizationType.SecondsType()),
+                flag(block, "disabled"));
+        refuse(block, "hub", "remove it, and let the other server dial this one");
+        refuse(block, "isolate_leafnode_interest isolate", "remove it");
+        refuse(block, "request_isolation", "remove it, or set isolate at the hub");
+        refuse(block, "proxy", "remove it, and dial the hub directly");
+        for (String key : List.of("user username", "password pass", "token")) {
+            refuse(block, key, "put the login into the URL, like \"nats://user:password@host\"");
+        }
+        IGNORED.keySet().forEach(block::takeUnlisted);
+        block.finish();
+        if (!remote.seed().isEmpty()) {
+            NkeyPair key = NkeyPair.parse(remote.seed().value());
+            if (key == null || key.role() != Nkey.Role.USER) {
+                block.fault("nkey: is not the seed of a user, which begins with SU");
+            } else if (!remote.credentialsFile().isEmpty()) {
+                block.fault("a remote has credentials or an nkey, not both; remove one");
+            }
+        }
+        return remote;
+    }
+
+    private static List<Subject> subjects(BlockReader block, String names) {
+        List<String> texts = block.take(names, new StringListType("a subject, or a list of subjects"));
+        List<Subject> subjects =
+                texts == null ? List.of() : texts.stream().map(Subject::of).toList();
+        if (!subjects.stream()
+                .allMatch(subject -> subject.isPattern() && !subject.toString().contains(" "))) {
+            block.fault(names.split(" ", -1)[0] + ": has an invalid subject");
+        }
+        return subjects;
+    }
+
+    @Override
+    public String show(List<RemoteEntry> value) {
+        return value.isEmpty()
+                ? ""
+                : value.stream().map(LeafRemotesType::show).toList().toString();
+    }
+
+    private static String show(RemoteEntry remote) {
+        return new Shown()
+                .add("urls", URLS.show(remote.urls()))
+                .text("account", remote.account())
+                .text("credentials", remote.credentialsFile())
+                .text("nkey", remote.seed().toString())
+                .add("tls", RemoteTls.show(remote.tls()))
+                .add("deny_imports", ValueTypes.showList(remote.denyImports(), Subject::toString))
+                .add("deny_exports", ValueTypes.showList(remote.denyExports(), Subject::toString))
+                .flag("no_randomize", remote.noRandomize())
+                .flag("ignore_discovered_servers", remote.ignoresDiscoveredServers())
+                .time("first_info_timeout", remote.firstInfoTimeout())
+                .time("dial_timeout", remote.dialTimeout())
+                .flag("disabled", remote.isDisabled())
+                .toString();
+    }
+
+    @Override
+    public boolean holdsSecret() {
+        return true;
+    }
+}

@@ -1,0 +1,51 @@
+package io.stanchion.node.config.settings;
+
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
+import io.stanchion.node.config.security.TlsType;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import java.util.List;
+
+/** The block {@code tls} of a port for routes or gateways. Both sides always present a certificate, and TLS begins at the first byte. */
+final class MutualTlsType extends NestedType<TlsSettings> {
+    private final TlsType common = new TlsType();
+
+    MutualTlsType() {
+        super("a block in { }");
+    }
+
+    @Override
+    TlsSettings read(ConfigValue value, List<Fault> faults) {
+        TlsSettings tls;
+        try {
+            tls = common.read(value);
+        } catch (InvalidValueException e) {
+            faults.addAll(e.faults());
+            return TlsSettings.OFF;
+        }
+        BlockReader block = new BlockReader(value, faults);
+        refuse(block, "insecure", "remove it, and name the authority of the other servers in ca_file");
+        refuse(block, "verify_and_map", "remove it, and limit the servers with ca_file or pinned_certs");
+        return !tls.isOn()
+                ? TlsSettings.OFF
+                : new TlsSettings(
+                        tls.certificates(),
+                        tls.authorityFile(),
+                        ClientCertificate.REQUIRED,
+                        tls.minVersion(),
+                        tls.cipherSuites(),
+                        tls.curves(),
+                        tls.pinnedKeys(),
+                        tls.timeoutMillis(),
+                        0,
+                        false);
+    }
+
+    @Override
+    public String show(TlsSettings value) {
+        return common.show(value);
+    }
+}

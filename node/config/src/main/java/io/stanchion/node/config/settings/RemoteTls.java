@@ -1,0 +1,66 @@
+package io.stanchion.node.config.settings;
+
+import io.stanchion.gateway.security.tls.ClientTlsFiles;
+import io.stanchion.gateway.security.tls.TlsIdentity.Named;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.BlockReader;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The block {@code tls} of a server that this node dials.
+ *
+ * @param isFirst whether the handshake comes before INFO
+ */
+record RemoteTls(ClientTlsFiles files, Duration timeout, boolean isFirst) {
+    private static final Duration TIMEOUT = Duration.ofMillis(TlsSettings.OFF.timeoutMillis());
+
+    /**
+     * Null if the block has no key {@code tls}.
+     *
+     * @param path of the list of servers, for errors about the files
+     */
+    static @Nullable RemoteTls takeFrom(BlockReader outer, String path, List<Fault> faults) {
+        ConfigValue value = outer.take("tls");
+        if (value == null) {
+            return null;
+        }
+        BlockReader block = new BlockReader(value, faults);
+        ClientTlsFiles files = new ClientTlsFiles(
+                file(block, path, "cert_file"),
+                file(block, path, "key_file"),
+                file(block, path, "ca_file"),
+                NestedType.flag(block, "insecure"));
+        if (files.certificate().file().isEmpty() != files.key().file().isEmpty()) {
+            block.fault("cert_file and key_file must be set together");
+        }
+        block.take("verify"); // it concerns only the accepting side, in nats-server too
+        RemoteTls tls = new RemoteTls(
+                files,
+                NestedType.seconds(block, "timeout", TIMEOUT),
+                NestedType.flag(block, "handshake_first first immediate"));
+        block.finish();
+        return tls;
+    }
+
+    private static Named file(BlockReader block, String path, String key) {
+        return new Named(path + ".tls." + key, NestedType.text(block, key));
+    }
+
+    /** Empty for null. */
+    static String show(@Nullable RemoteTls tls) {
+        return tls == null
+                ? ""
+                : new NestedType.Shown()
+                        .text("cert_file", tls.files.certificate().file())
+                        .text("key_file", tls.files.key().file())
+                        .text("ca_file", tls.files.authority().file())
+                        .flag("insecure", tls.files.skipsVerification())
+                        .flag("handshake_first", tls.isFirst)
+                        .time("timeout", tls.timeout)
+                        .toString();
+    }
+}

@@ -1,0 +1,175 @@
+package io.stanchion.node.config.settings;
+
+import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.link.route.RouteConfig;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.settings.Setting.Section;
+import io.stanchion.node.config.syntax.ConfigErrors;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.syntax.ConfigValue.Block;
+import io.stanchion.node.config.syntax.SourceLocation;
+import io.stanchion.node.config.type.FeaturePredicate;
+import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.Secret;
+import io.stanchion.node.config.type.ValueType;
+import io.stanchion.node.config.type.ValueTypes;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The top-level block {@code cluster} as routes to nats-server. It has this meaning only with {@code nats_routes: true}. Files of
+ * nats-streaming-server have the block for the old servers themselves, often without a password, and obeying it would open all accounts to
+ * the network. Without the key, fault tolerance and auto configuration take their addresses from the block.
+ */
+public final class RouteSettings {
+    static final PortSettings PORT = new PortSettings(Section.ROUTES, "routes");
+
+    private static final UrlsType URLS = new UrlsType(RouteConfig.DEFAULT_PORT);
+
+    static final Setting<Boolean> NATS_ROUTES =
+            PORT.fixed("nats_routes", ValueTypes.BOOL, false, "be a member of a cluster of nats-server");
+    static final Setting<String> NAME =
+            PORT.fixed("name", ValueTypes.TEXT, "", "with nats_routes: name of the NATS cluster", "cluster_name");
+    static final Setting<String> ADVERTISE = PORT.reloaded(
+            "advertise cluster_advertise", new AdvertiseType(), "", "host[:port] that other servers are told");
+    static final Setting<Boolean> NO_ADVERTISE = PORT.reloaded(
+            "no_advertise",
+            ValueTypes.BOOL,
+            false,
+            "with nats_routes: hide other servers from clients",
+            "no_advertise");
+    static final Setting<ServerLogin> AUTHORIZATION =
+            PORT.reloaded("authorization", ServerLogin.TYPE, ServerLogin.NONE, "the login of all servers");
+    static final Setting<TlsSettings> TLS =
+            PORT.reloaded("tls", new MutualTlsType(), TlsSettings.OFF, "certificates of both sides");
+    static final Setting<List<LinkUrl>> ROUTES = PORT.reloaded("routes", URLS, List.of(), "servers to dial");
+    static final Setting<Integer> CONNECT_RETRIES = PORT.reloaded(
+            "connect_retries",
+            ValueTypes.count(0, Integer.MAX_VALUE),
+            0,
+            "with nats_routes: further attempts to reach a discovered server",
+            "connect_retries");
+    static final Setting<Permissions> PERMISSIONS =
+            PORT.reloaded("permissions", new RoutePermissionsType(), Permissions.ALL, "subjects that may cross routes");
+
+    private RouteSettings() {}
+
+    /** Whether this value of the top-level key {@code cluster} is to be read as routes. */
+    public static boolean areAskedFor(ConfigValue cluster) {
+        return cluster instanceof Block && FeaturePredicate.asksFor(cluster, NATS_ROUTES.name());
+    }
+
+    public static boolean areOn(SettingValues values) {
+        return values.get(NATS_ROUTES);
+    }
+
+    /** Takes over the flags that otherwise belong to fault tolerance and auto configuration. */
+    public static void adoptFlags(SettingValues values, ConfigErrors errors) {
+        if (!areOn(values)) {
+            return;
+        }
+        adopt(ServerModes.ROUTES, URLS, values, errors, (urls, flag) -> values.put(ROUTES, urls, flag));
+        adopt(
+                ServerModes.NATS_CLUSTER_ADVERTISE,
+                ADVERTISE.type(),
+                values,
+                errors,
+                (address, flag) -> values.put(ADVERTISE, address, flag));
+        adopt(
+                ServerModes.NATS_CLUSTER_LISTEN,
+                URLS,
+                values,
+                errors,
+                (urls, flag) -> urls.stream().findFirst().ifPresent(url -> listenAt(url, flag, values, errors)));
+    }
+
+    private static <T> void adopt(
+            Setting<ConfigValue> flag,
+            ValueType<T> type,
+            SettingValues values,
+            ConfigErrors errors,
+            BiConsumer<T, SourceLocation> adopter) {
+        ConfigValue value = values.find(flag);
+        if (value == null) {
+            return;
+        }
+        SourceLocation location = values.locationOf(flag);
+        values.forget(flag);
+        try {
+            adopter.accept(type.read(value), location);
+        } catch (InvalidValueException e) {
+            errors.add(location, e.getMessage());
+        }
+    }
+
+    /** As in nats-server, a login in the URL is the login that the port requires. */
+    private static void listenAt(LinkUrl url, SourceLocation flag, SettingValues values, ConfigErrors errors) {
+        values.put(PORT.host, url.host(), flag);
+        values.put(PORT.port, url.port(), flag);
+        if (url.user().isEmpty() != url.password().isEmpty()) {
+            errors.add(flag, "user and password must be set together");
+        } else if (!url.user().isEmpty()) {
+            Duration timeout = values.get(AUTHORIZATION).timeout();
+            values.put(AUTHORIZATION, new ServerLogin(url.user(), new Secret(url.password()), timeout), flag);
+        }
+    }
+
+    static @Nullable RouteConfig build(SettingValues values) {
+        ServerLogin login = values.get(AUTHORIZATION);
+        return !areOn(values)
+                ? null
+                : new RouteConfig(
+                        values.get(PORT.host),
+                        values.get(PORT.port),
+                        values.get(ADVERTISE),
+                        values.get(NO_ADVERTISE),
+                        login.user(),
+                        login.password().value(),
+                        values.get(TLS),
+                        values.get(ROUTES),
+                        values.get(CONNECT_RETRIES),
+                        values.get(PERMISSIONS).publish(),
+                        values.get(PERMISSIONS).subscribe(),
+                        PORT.timeouts(values, login.timeout(), RouteConfig.PING_INTERVAL_MAX_MILLIS));
+    }
+
+    static void check(SettingValues values, ConfigErrors errors) {
+        if (!areOn(values)) {
+            Stream.of(NAME, NO_ADVERTISE, CONNECT_RETRIES)
+                    .filter(values::isSet)
+                    .forEach(
+                            flag -> errors.warn(
+                                    values.locationOf(flag),
+                                    "no effect here: it is for routes to nats-server, which need cluster { nats_routes: true }"));
+            return;
+        }
+        SourceLocation location = values.locationOf(NATS_ROUTES);
+        if (!PORT.isOpen(values)) {
+            errors.add(
+                    location,
+                    "cluster.port",
+                    "is missing, and other servers connect back to it; add port: " + RouteConfig.DEFAULT_PORT);
+        }
+        if (!values.get(TLS).isOn()) {
+            PORT.refuseTlsUrls(values.get(ROUTES), ROUTES, values, errors);
+        }
+        if (FaultToleranceSettings.hasStandbys(values)) {
+            errors.add(
+                    location,
+                    "cluster.nats_routes",
+                    "the members of a fault-tolerance group probe each other at the addresses of this block; remove"
+                            + " it, and link the active server with leafnodes { remotes }");
+        }
+        if (ClusterSettings.isAutoConfigured(values) && !values.isSet(ClusterSettings.PEER_PORT)) {
+            errors.add(
+                    location,
+                    "streaming.cluster.peer_port",
+                    "is missing; with nats_routes the block cluster belongs to nats-server, so the nodes need a port of"
+                            + " their own. Set it, and list these ports of other nodes in streaming.cluster.seeds");
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.stanchion.node.admin;
+
+import io.stanchion.gateway.service.LeaderCalls;
+import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.AccountUsage;
+import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** What administration and monitoring can read of JetStream at a node. Thread-safe. The methods that read streams may wait for the disk. */
+public interface JetStreamView {
+    /** The requests to the API that this node has answered since its start. */
+    record ApiRequests(long total, long errors) {
+        public static final ApiRequests NONE = new ApiRequests(0, 0);
+
+        public ApiRequests plus(ApiRequests other) {
+            return new ApiRequests(total + other.total, errors + other.errors);
+        }
+    }
+
+    /** The domain in the configuration of this node; empty for none. Does not block. */
+    String domain();
+
+    /** The limits in force. They come from the leader. */
+    JetStreamLimits limits();
+
+    /** The accounts in which this node serves JetStream, by name. */
+    SortedMap<String, ApiRequests> accounts();
+
+    AccountUsage usage(String account);
+
+    /** The streams of this node's replica, in any order. */
+    List<StoredStream> streams();
+
+    @Nullable
+    StoredStream stream(String account, String name);
+
+    /** The first stored message from a sequence on that matches the filter; 0 if there is none. Empty if the search would take long. */
+    OptionalLong firstMatch(long streamId, SubjectFilter filter, long from);
+
+    /**
+     * The sequences of up to {@code count} stored messages, in ascending order.
+     *
+     * @param from 0 for the newest messages
+     */
+    List<Long> sequences(long streamId, long from, int count);
+
+    /** Only the leader knows the state of the other members. */
+    ClusterInfo cluster();
+
+    LeaderCalls leader();
+
+    MessageCounters traffic();
+}

@@ -1,0 +1,66 @@
+package io.stanchion.node.admin;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.stanchion.node.admin.NamedRequest.BadParameterException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads the parameters of a {@link NamedRequest} from a JSON object. */
+public final class RequestJson {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    private RequestJson() {}
+
+    /** An empty text has no parameters. */
+    public static Map<String, List<String>> parameters(String text) throws BadParameterException {
+        Map<String, List<String>> parameters = new LinkedHashMap<>();
+        if (text.isBlank()) {
+            return parameters;
+        }
+        try (JsonParser json = JSON.createParser(text)) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
+                throw wrong();
+            }
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                String name = json.currentName();
+                List<String> values = new ArrayList<>();
+                if (json.nextToken() == JsonToken.START_ARRAY) {
+                    while (json.nextToken() != JsonToken.END_ARRAY) {
+                        values.add(value(json));
+                    }
+                } else {
+                    values.add(value(json));
+                }
+                parameters.put(name, values);
+            }
+            if (json.nextToken() != null) {
+                throw wrong();
+            }
+            return parameters;
+        } catch (BadParameterException e) {
+            throw e;
+        } catch (IOException e) {
+            throw wrong();
+        }
+    }
+
+    private static String value(JsonParser json) throws IOException {
+        if (!json.currentToken().isScalarValue() || json.currentToken() == JsonToken.VALUE_NULL) {
+            throw wrong();
+        }
+        return json.getText();
+    }
+
+    private static BadParameterException wrong() {
+        return new BadParameterException(
+                "the body must be a JSON object with the parameters, such as {\"channel\": \"orders\"}");
+    }
+}

@@ -1,0 +1,44 @@
+package io.stanchion.node.admin;
+
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import java.util.Comparator;
+import java.util.List;
+
+/** A consumer of JetStream at one moment, as the leader has reported it. */
+public record StreamConsumer(StoredStream stream, ConsumerInfo info) {
+    static final Comparator<StreamConsumer> BY_NAME =
+            Comparator.comparing(StreamConsumer::stream, StoredStream.BY_NAME).thenComparing(StreamConsumer::name);
+
+    public String name() {
+        return info.getName();
+    }
+
+    public boolean isDurable() {
+        return !config().getDurableName().isEmpty();
+    }
+
+    ConsumerConfig config() {
+        return info.getConfig();
+    }
+
+    boolean isPush() {
+        return !config().getDeliverSubject().isEmpty();
+    }
+
+    /** Empty for all subjects. */
+    List<String> filters() {
+        String only = config().getFilterSubject();
+        return only.isEmpty() ? config().getFilterSubjectsList() : List.of(only);
+    }
+
+    /** The stored messages that it has not acknowledged. */
+    long lag() {
+        return info.getNumPending() + info.getNumAckPending();
+    }
+
+    /** No message before this sequence counts towards the lag. */
+    long lagFrom() {
+        return 1 + (info.getNumAckPending() > 0 ? info.getAckFloor() : info.getDelivered()).getStreamSeq();
+    }
+}

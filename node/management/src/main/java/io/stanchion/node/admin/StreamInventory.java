@@ -1,0 +1,158 @@
+package io.stanchion.node.admin;
+
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.admin.StreamConsumerSummary;
+import io.stanchion.proto.admin.StreamSummary;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamState;
+import io.stanchion.raftsm.store.MessageReader;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Lists streams and their consumers for operators. Streams come from this node's replica. Only the leader knows the state of consumers, so
+ * they are requested from it, as for a client. Thread-safe; the methods block.
+ */
+public final class StreamInventory {
+    /** The consumers that one listing reads. */
+    public static final int CONSUMERS_MAX = 10_000;
+
+    /** How long a list may read the index and old messages to learn their age. */
+    private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private final JetStreamView view;
+    private final StoredTimes storedTimes;
+    private final LongSupplier logNanos;
+
+    /** @param logNanos the log's clock, Unix nanoseconds */
+    public StreamInventory(JetStreamView view, MessageReader messages, LongSupplier logNanos) {
+        this.view = view;
+        this.storedTimes = new StoredTimes(messages);
+        this.logNanos = logNanos;
+    }
+
+    public JetStreamView view() {
+        return view;
+    }
+
+    /** Whether the cluster serves JetStream. Streams remain when it is turned off. */
+    public boolean isServed() {
+        return view.limits().settings().getEnabled();
+    }
+
+    /** All streams, by account and name. */
+    public List<StoredStream> streams() {
+        return view.streams().stream().sorted(StoredStream.BY_NAME).toList();
+    }
+
+    /** @param name with or without an account */
+    public List<StoredStream> streams(String name) {
+        return streams().stream().filter(stream -> stream.isCalled(name)).toList();
+    }
+
+    /**
+     * The consumers of these streams, by stream and name; {@link #CONSUMERS_MAX} at most.
+     *
+     * @throws TimeoutException if there is no leader, or it is overloaded
+     */
+    public List<StreamConsumer> consumers(List<StoredStream> streams) throws InterruptedException, TimeoutException {
+        return new ConsumerLister(view.leader()).list(streams, CONSUMERS_MAX);
+    }
+
+    public StreamSummary summary(StoredStream stream) {
+        StreamConfig config = stream.config();
+        StreamState state = stream.state();
+        StreamSummary.Builder summary = StreamSummary.newBuilder()
+                .setAccount(stream.account())
+                .setName(stream.name())
+                .setStreamId(stream.id())
+                .addAllSubjects(config.getSubjectsList())
+                .setRetention(config.getRetention().name().toLowerCase(Locale.ROOT))
+                .setMessages(state.getMessages())
+                .setBytes(state.getBytes())
+                .setFirstSequence(state.getMessages() == 0 ? 0 : state.getFirstSeq())
+                .setLastSequence(state.getLastSeq())
+                .setStoredSubjects(state.getNumSubjects())
+                .setConsumers(state.getConsumerCount())
+                .setMaxMsgs(Math.max(0, config.getMaxMsgs()))
+                .setMaxBytes(Math.max(0, config.getMaxBytes()))
+                .setMaxAgeMillis(TimeUnit.NANOSECONDS.toMillis(config.getMaxAgeNanos()))
+                .setDiscardsNew(config.getDiscard() == StreamConfig.Discard.NEW);
+        if (state.getLastTimeNanos() > 0) {
+            summary.setLastMessageMillis(millisSince(state.getLastTimeNanos()));
+        }
+        return summary.build();
+    }
+
+    /** The age of the lag is unknown for the consumers that are reached after a second of reading. */
+    public List<StreamConsumerSummary> summaries(List<StreamConsumer> consumers) {
+        BooleanSupplier mayRead = newReadLimit();
+        return consumers.stream().map(consumer -> summary(consumer, mayRead)).toList();
+    }
+
+    /** As {@link #summaries}, with an explanation of each consumer. */
+    public List<StreamConsumerSummary> explained(List<StreamConsumer> consumers) {
+        BooleanSupplier mayRead = newReadLimit();
+        return consumers.stream().map(consumer -> explained(consumer, mayRead)).toList();
+    }
+
+    private static BooleanSupplier newReadLimit() {
+        long began = System.nanoTime();
+        return () -> System.nanoTime() - began < READ_NANOS_MAX;
+    }
+
+    private StreamConsumerSummary explained(StreamConsumer consumer, BooleanSupplier mayRead) {
+        StreamConsumerSummary summary = summary(consumer, mayRead);
+        BooleanSupplier matchesNothing = () -> firstMatch(consumer, 1, mayRead).equals(OptionalLong.of(0));
+        String explanation = StreamConsumerDiagnosis.of(consumer, summary, matchesNothing);
+        return summary.toBuilder().setExplanation(explanation).build();
+    }
+
+    private StreamConsumerSummary summary(StreamConsumer consumer, BooleanSupplier mayRead) {
+        ConsumerInfo info = consumer.info();
+        StreamConsumerSummary.Builder summary = StreamConsumerSummary.newBuilder()
+                .setAccount(consumer.stream().account())
+                .setStream(consumer.stream().name())
+                .setName(consumer.name())
+                .setDurable(consumer.isDurable())
+                .setPush(consumer.isPush())
+                .addAllFilters(consumer.filters())
+                .setLag(consumer.lag())
+                .setLagMillis(consumer.lag() == 0 ? 0 : lagMillis(consumer, mayRead))
+                .setUnacknowledged(info.getNumAckPending())
+                .setMaxAckPending(Math.max(0, consumer.config().getMaxAckPending()))
+                .setRedelivered(info.getNumRedelivered())
+                .setExhausted(info.getActivity().getExhausted())
+                .setLastSent(info.getDelivered().getStreamSeq())
+                .setWaitingPulls(info.getNumWaiting());
+        long sinceNanos = info.getActivity().getUnacknowledgedSinceNanos();
+        if (info.getNumAckPending() > 0 && sinceNanos > 0) {
+            summary.setUnacknowledgedMillis(millisSince(sinceNanos));
+        }
+        return summary.setProgress(StreamConsumerDiagnosis.progressOf(consumer, logNanos.getAsLong()))
+                .build();
+    }
+
+    /** 0 if it is unknown. */
+    private long lagMillis(StreamConsumer consumer, BooleanSupplier mayRead) {
+        long oldest = firstMatch(consumer, consumer.lagFrom(), mayRead).orElse(0);
+        long nanos = oldest == 0 ? 0 : storedTimes.nanosOf(consumer.stream().id(), oldest, mayRead);
+        return nanos == 0 ? 0 : Math.max(1, millisSince(nanos));
+    }
+
+    private OptionalLong firstMatch(StreamConsumer consumer, long from, BooleanSupplier mayRead) {
+        return mayRead.getAsBoolean()
+                ? view.firstMatch(consumer.stream().id(), SubjectFilter.of(consumer.filters()), from)
+                : OptionalLong.empty();
+    }
+
+    private long millisSince(long nanos) {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(logNanos.getAsLong() - nanos));
+    }
+}

@@ -1,0 +1,139 @@
+package io.stanchion.node.admin;
+
+import io.stanchion.proto.admin.AdminReply;
+import io.stanchion.proto.admin.Refused;
+import io.stanchion.proto.admin.StreamConsumerSummary;
+import io.stanchion.proto.admin.StreamConsumersRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+
+/** Answers the admin requests about the streams and consumers of JetStream. */
+public final class StreamQueries {
+    /** Further consumers of a list have no explanation, so that the reply stays small. */
+    private static final int EXPLAINED_MAX = 1_000;
+
+    private final StreamInventory inventory;
+
+    public StreamQueries(StreamInventory inventory) {
+        this.inventory = inventory;
+    }
+
+    public boolean exists(String name) {
+        return !inventory.streams(name).isEmpty();
+    }
+
+    public void listStreams(String name, AdminReply.Builder reply) throws AdminException {
+        List<StoredStream> streams = find(name);
+        reply.addAllStreams(AdminQueries.fitting(streams.stream()
+                .limit(Inventory.LIST_MAX)
+                .map(inventory::summary)
+                .toList()));
+        reply.setLeftOut(streams.size() - reply.getStreamsCount()).setJetstream(inventory.isServed());
+    }
+
+    public void listConsumers(StreamConsumersRequest request, AdminReply.Builder reply)
+            throws AdminException, InterruptedException {
+        List<StoredStream> streams = find(request.getStream());
+        List<StreamConsumer> consumers = consumersOf(streams);
+        int explained = request.getExplained() ? Math.min(consumers.size(), EXPLAINED_MAX) : 0;
+        List<StreamConsumerSummary> summaries = new ArrayList<>(inventory.explained(consumers.subList(0, explained)));
+        summaries.addAll(inventory.summaries(consumers.subList(explained, consumers.size())));
+        reply.addAllStreamConsumers(AdminQueries.fitting(summaries));
+        int total = streams.stream()
+                .mapToInt(stream -> stream.state().getConsumerCount())
+                .sum();
+        reply.setLeftOut(Math.max(0, total - reply.getStreamConsumersCount()));
+    }
+
+    /**
+     * Returns a paragraph for each consumer of that name in the streams of that name.
+     *
+     * @param consumer empty for all
+     */
+    public List<String> explain(String name, String consumer) throws AdminException, InterruptedException {
+        List<StoredStream> streams = find(name);
+        List<StreamConsumer> all = consumersOf(streams);
+        if (all.isEmpty()) {
+            return streams.stream().map(StreamConsumerDiagnosis::ofUnread).toList();
+        }
+        List<StreamConsumer> asked = all.stream()
+                .filter(each -> consumer.isEmpty() || each.name().equals(consumer))
+                .limit(EXPLAINED_MAX)
+                .toList();
+        if (asked.isEmpty()) {
+            String listing = "; \"stanchion consumers " + HumanFormat.argument(name) + "\" shows those that exist";
+            throw new AdminException(
+                    Refused.UNKNOWN,
+                    "stream " + name + " has no consumer \"" + consumer + "\""
+                            + HumanFormat.didYouMean(
+                                    consumer,
+                                    all.stream().map(StreamConsumer::name).toList(),
+                                    listing));
+        }
+        return inventory.explained(asked).stream()
+                .map(StreamConsumerSummary::getExplanation)
+                .toList();
+    }
+
+    /** A sentence about the stream that may be meant by a channel that does not exist; empty if there is none. */
+    public String suggestionFor(String channel) {
+        if (exists(channel)) {
+            return channel
+                    + " is a stream: \"stanchion streams\" shows it, and \"limit-stream\", \"purge-stream\", \"delete-stream\" and \"move-consumer\" change it";
+        }
+        List<String> near = HumanFormat.near(channel, names());
+        return near.isEmpty() ? "" : "There is a stream \"" + near.get(0) + "\"";
+    }
+
+    /** @param name empty for all */
+    List<StoredStream> find(String name) throws AdminException {
+        List<StoredStream> found = name.isEmpty() ? inventory.streams() : inventory.streams(name);
+        if (found.isEmpty() && !name.isEmpty()) {
+            throw new AdminException(
+                    Refused.UNKNOWN,
+                    "there is no stream \"" + name + "\""
+                            + HumanFormat.didYouMean(name, names(), "; \"stanchion streams\" shows those that exist"));
+        }
+        return found;
+    }
+
+    /** @throws AdminException unless exactly one stream has this name */
+    public StoredStream findOne(String name) throws AdminException {
+        if (name.isEmpty()) {
+            throw new AdminException(Refused.INVALID, "name a stream");
+        }
+        List<StoredStream> named = find(name);
+        if (named.size() > 1) {
+            throw new AdminException(
+                    Refused.INVALID,
+                    ambiguity(name, named.stream().map(StoredStream::account).toList()));
+        }
+        return named.get(0);
+    }
+
+    static String ambiguity(String name, List<String> accounts) {
+        return "the accounts " + HumanFormat.list(accounts) + " have a stream " + name + "; write ACCOUNT/" + name;
+    }
+
+    private List<String> names() {
+        return inventory.streams().stream()
+                .limit(Inventory.LIST_MAX)
+                .map(StoredStream::qualifiedName)
+                .toList();
+    }
+
+    private List<StreamConsumer> consumersOf(List<StoredStream> streams) throws AdminException, InterruptedException {
+        if (!streams.isEmpty() && !inventory.isServed()) {
+            throw new AdminException(
+                    Refused.UNAVAILABLE,
+                    "JetStream is off, so no consumer of a stream is served; add \"jetstream {}\" to the configuration of all nodes");
+        }
+        try {
+            return inventory.consumers(streams);
+        } catch (TimeoutException e) {
+            throw new AdminException(
+                    Refused.UNAVAILABLE, "the leader is overloaded, or has just changed; try again in a moment");
+        }
+    }
+}

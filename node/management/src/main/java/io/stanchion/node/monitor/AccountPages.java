@@ -1,0 +1,106 @@
+package io.stanchion.node.monitor;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.stanchion.gateway.connection.status.ConnectionStatus;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.account.Import;
+import io.stanchion.node.monitor.Query.BadQueryException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code /accountz} page of nats-server, which describes the accounts. */
+public final class AccountPages {
+    private final NodeInfo nodeInfo;
+    private final NodeView node;
+    private final InstantSource clock;
+
+    public AccountPages(NodeInfo nodeInfo, NodeView node, InstantSource clock) {
+        this.nodeInfo = nodeInfo;
+        this.node = node;
+        this.clock = clock;
+    }
+
+    /** The names of all accounts, or one account with its statistics. */
+    public Page accounts(Query query) throws BadQueryException {
+        String name = query.text("acc");
+        Accounts accounts = node.accounts();
+        if (!name.isEmpty() && !accounts.contains(name)) {
+            throw new BadQueryException("Account " + name + " does not exist");
+        }
+        return JsonRecords.page(new Accountz(
+                nodeInfo.names().serverId(),
+                clock.instant(),
+                accounts.system().name(),
+                name.isEmpty() ? accounts.all().stream().map(Account::name).toList() : null,
+                name.isEmpty() ? null : detail(accounts.named(name))));
+    }
+
+    private Detail detail(Account account) {
+        List<ConnectionStatus> clients = node.connections().open().stream()
+                .filter(connection -> connection.account().equals(account.name()))
+                .toList();
+        return new Detail(
+                account.name(),
+                nodeInfo.start(),
+                account.equals(node.accounts().system()),
+                false,
+                true,
+                node.jetStream()
+                        .filter(streams -> streams.view().accounts().containsKey(account.name()))
+                        .isPresent(),
+                node.network().leafNodes(account.name()),
+                clients.size(),
+                clients.stream().mapToLong(ConnectionStatus::subscriptions).sum(),
+                account.imports().stream().map(ImportDetail::of).iterator());
+    }
+
+    private record Accountz(
+            String serverId,
+            Instant now,
+            String systemAccount,
+            @Nullable List<String> accounts,
+            @Nullable Detail accountDetail) {}
+
+    private record Detail(
+            String accountName,
+            Instant updateTime,
+            @JsonInclude(NON_DEFAULT) boolean isSystem,
+            boolean expired,
+            boolean complete,
+            boolean jetstreamEnabled,
+            int leafnodeConnections,
+            int clientConnections,
+            long subscriptions,
+            @JsonInclude(NON_EMPTY) Iterator<ImportDetail> imports) {}
+
+    private record ImportDetail(
+            String subject,
+            String account,
+            @JsonInclude(NON_EMPTY) String to,
+            String localSubject,
+            String type,
+            boolean invalid,
+            boolean share,
+            boolean tracking) {
+        static ImportDetail of(Import value) {
+            boolean isService = value.kind() == Import.Kind.SERVICE;
+            String local = value.mapping().target().toString();
+            return new ImportDetail(
+                    value.mapping().source().toString(),
+                    value.exporter(),
+                    isService ? local : "",
+                    local,
+                    isService ? "service" : "stream",
+                    false,
+                    value.responses().sharesClientInfo(),
+                    false);
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.stanchion.node.monitor;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+
+/** Prints JSON like a Go server: two blanks of indentation per level, and {@code {}} or {@code []} for empty values. */
+public final class JsonPage {
+    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final DefaultIndenter INDENTER = new DefaultIndenter("  ", "\n");
+    private static final DefaultPrettyPrinter PRINTER = new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                    .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                    .withObjectEmptySeparator("")
+                    .withArrayEmptySeparator(""))
+            .withObjectIndenter(INDENTER)
+            .withArrayIndenter(INDENTER);
+
+    /** Writes the fields of an object. */
+    public interface Fields {
+        void write(JsonGenerator json) throws IOException;
+    }
+
+    private JsonPage() {}
+
+    /** A page that would be too large is refused with a text. */
+    static Page page(Fields fields) {
+        try {
+            return Page.json(Page.OK, object(new PageText(), true, fields));
+        } catch (PageText.TooLargeException e) {
+            return Page.text(
+                    Page.BAD_REQUEST,
+                    "text/plain",
+                    "this page would be larger than " + (PageText.BYTES_MAX >> 20)
+                            + " MB; ask for a part with limit and offset, leave out subs, or raise STANCHION_HEAP\n");
+        }
+    }
+
+    public static String compact(Fields fields) {
+        return object(new StringWriter(), false, fields);
+    }
+
+    private static String object(Writer text, boolean indented, Fields fields) {
+        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+            if (indented) {
+                json.setPrettyPrinter(PRINTER.createInstance());
+            }
+            json.writeStartObject();
+            fields.write(json);
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to memory cannot fail", e);
+        }
+        return text.toString();
+    }
+
+    /** Omits the field if the text is empty. */
+    public static void text(JsonGenerator json, String name, String value) throws IOException {
+        if (!value.isEmpty()) {
+            json.writeStringField(name, value);
+        }
+    }
+
+    /** Omits the field if the number is 0. */
+    public static void number(JsonGenerator json, String name, long value) throws IOException {
+        if (value != 0) {
+            json.writeNumberField(name, value);
+        }
+    }
+
+    /** A number of messages and their size. */
+    public static void traffic(JsonGenerator json, String name, long messages, long bytes) throws IOException {
+        json.writeObjectFieldStart(name);
+        json.writeNumberField("msgs", messages);
+        json.writeNumberField("bytes", bytes);
+        json.writeEndObject();
+    }
+
+    /** Writes the fields of an object that is JSON already, without its indentation. */
+    public static void copyFields(String object, JsonGenerator json) throws IOException {
+        try (JsonParser parser = FACTORY.createParser(object)) {
+            parser.nextToken();
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                json.copyCurrentStructure(parser);
+            }
+        }
+    }
+
+    /** Writes one field of an object that is JSON already, under a new name. */
+    public static void copyField(String object, String field, String newName, JsonGenerator json) throws IOException {
+        try (JsonParser parser = FACTORY.createParser(object)) {
+            parser.nextToken();
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                boolean isWanted = parser.currentName().equals(field);
+                parser.nextToken();
+                if (isWanted) {
+                    json.writeFieldName(newName);
+                    json.copyCurrentStructure(parser);
+                    return;
+                }
+                parser.skipChildren();
+            }
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package io.stanchion.node.monitor;
+
+import io.stanchion.gateway.connection.ConnectionLimits;
+import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.link.wire.LinkProtocol;
+import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.gateway.net.WebSocketConfig;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.admin.ImportWait;
+import io.stanchion.node.monitor.JetStreamPages.Missing;
+import io.stanchion.node.monitor.Query.BadQueryException;
+import io.stanchion.node.monitor.ServerJson.ByKind;
+import io.stanchion.node.monitor.ServerJson.Cluster;
+import io.stanchion.node.monitor.ServerJson.Counters;
+import io.stanchion.node.monitor.ServerJson.Features;
+import io.stanchion.node.monitor.ServerJson.Identity;
+import io.stanchion.node.monitor.ServerJson.Jsz;
+import io.stanchion.node.monitor.ServerJson.Limits;
+import io.stanchion.node.monitor.ServerJson.LinkSecurity;
+import io.stanchion.node.monitor.ServerJson.Links;
+import io.stanchion.node.monitor.ServerJson.Off;
+import io.stanchion.node.monitor.ServerJson.Remote;
+import io.stanchion.node.monitor.ServerJson.Resources;
+import io.stanchion.node.monitor.ServerJson.Section;
+import io.stanchion.node.monitor.ServerJson.Tls;
+import io.stanchion.node.monitor.ServerJson.Varz;
+import io.stanchion.node.monitor.ServerJson.WebSocket;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The pages of nats-server about the server itself. */
+public final class ServerPages {
+    private final NodeInfo nodeInfo;
+    private final NodeInfo.Monitor monitor;
+    private final NodeView node;
+    private final InstantSource clock;
+    private final Supplier<Map<String, Long>> requests;
+
+    /** @param requests number of requests by path */
+    public ServerPages(
+            NodeInfo nodeInfo,
+            NodeInfo.Monitor monitor,
+            NodeView node,
+            InstantSource clock,
+            Supplier<Map<String, Long>> requests) {
+        this.nodeInfo = nodeInfo;
+        this.monitor = monitor;
+        this.node = node;
+        this.clock = clock;
+        this.requests = requests;
+    }
+
+    /**
+     * For liveness probes, which restart a process that does not answer. The state of the cluster has no influence, because a restart cannot
+     * bring back a majority or free disk space.
+     */
+    public Page liveness() {
+        return Page.json(Page.OK, "{\"status\":\"ok\"}");
+    }
+
+    /**
+     * For readiness probes. While nothing can be published, consumers still need the node. Kubernetes continues a rolling update only when a pod
+     * is ready, so its probe accepts the wait for an import.
+     */
+    public Page readiness(Query query) throws BadQueryException {
+        String reason = node.closedReason();
+        if (query.flag("allow-import-wait") && reason.equals(ImportWait.REASON)) {
+            return warning(reason);
+        }
+        return reason.isEmpty() ? liveness() : unwell(Page.UNAVAILABLE, "unavailable", reason);
+    }
+
+    /** For people, alerts and scripts. The Helm chart of NATS uses {@code js-enabled-only} for liveness, and {@code js-server-only} for readiness. */
+    public Page health(Query query) throws BadQueryException {
+        for (String flag : List.of("js-enabled-only", "js-enabled", "js-server-only", "js-meta-only", "details")) {
+            query.flag(flag);
+        }
+        boolean hasJetStream = node.jetStream().isPresent();
+        if (query.flag("js-enabled-only") || query.flag("js-enabled")) {
+            return hasJetStream ? liveness() : unwell(Page.UNAVAILABLE, "unavailable", "JetStream not enabled");
+        } else if (hasJetStream && query.flag("js-server-only")) {
+            return readiness(query);
+        } else if (query.text("account").isEmpty() && !query.text("stream").isEmpty()) {
+            return unwell(Page.BAD_REQUEST, "error", "\"account\" must not be empty when checking stream health");
+        } else if (query.text("stream").isEmpty() && !query.text("consumer").isEmpty()) {
+            return unwell(Page.BAD_REQUEST, "error", "\"stream\" must not be empty when checking consumer health");
+        }
+        String reason = node.notReadyReason();
+        if (!reason.isEmpty()) {
+            return unwell(Page.UNAVAILABLE, "unavailable", reason);
+        }
+        Optional<Missing> missing = JetStreamPages.of(nodeInfo, node)
+                .flatMap(pages ->
+                        pages.findMissing(query.text("account"), query.text("stream"), query.text("consumer")));
+        if (missing.isPresent()) {
+            return query.flag("details")
+                    ? detailed(missing.get(), query)
+                    : unwell(Page.NOT_FOUND, "unavailable", missing.get().error());
+        }
+        String alarm = node.alarm();
+        if (!alarm.isEmpty()) {
+            return warning(alarm);
+        }
+        String disagreement = node.comparison().disagreement();
+        // It is unknown which replica is wrong, so clients may use this one.
+        String problem = disagreement.isEmpty() ? node.secondCluster() : disagreement;
+        return problem.isEmpty() ? liveness() : warning(problem);
+    }
+
+    private static Page detailed(Missing missing, Query query) {
+        return Page.json(Page.NOT_FOUND, JsonPage.compact(json -> {
+            json.writeStringField("status", "error");
+            json.writeArrayFieldStart("errors");
+            json.writeStartObject();
+            json.writeStringField("type", missing.type());
+            for (String name : List.of("account", "stream", "consumer")) {
+                JsonPage.text(json, name, query.text(name));
+            }
+            json.writeStringField("error", missing.error());
+            json.writeEndObject();
+            json.writeEndArray();
+        }));
+    }
+
+    private static Page warning(String text) {
+        return Page.json(Page.OK, JsonPage.compact(json -> {
+            json.writeStringField("status", "ok");
+            json.writeStringField("warning", text);
+        }));
+    }
+
+    private static Page unwell(int status, String word, String reason) {
+        return Page.json(status, JsonPage.compact(json -> {
+            json.writeStringField("status", word);
+            json.writeStringField("error", reason);
+        }));
+    }
+
+    public Page server() {
+        Instant now = clock.instant();
+        GatewayMetrics gateway = node.gateway();
+        NetworkStatus network = node.network();
+        return JsonRecords.page(new Varz(
+                identity(),
+                limits(),
+                features(network),
+                nodeInfo.start(),
+                now,
+                Uptime.print(Duration.between(nodeInfo.start(), now)),
+                Resources.ofThisProcess(),
+                Counters.of(gateway, node.connectedPeers(), network),
+                requests.get(),
+                node.configLoadTime(),
+                node.accounts().system().name(),
+                ByKind.slowConsumers(gateway, network),
+                ByKind.staleConnections(gateway, network)));
+    }
+
+    private Identity identity() {
+        ServerTls tls = node.tls();
+        ClientAddresses clients = node.clientAddresses();
+        return new Identity(
+                nodeInfo.names().serverId(),
+                nodeInfo.names().serverName(),
+                nodeInfo.natsVersion(),
+                1,
+                ProcessStats.runtime(),
+                nodeInfo.clients().host(),
+                nodeInfo.clients().port(),
+                node.authenticator().isRequired(),
+                tls == null ? null : Tls.of(tls),
+                clients.nats(),
+                clients.webSocket());
+    }
+
+    private Limits limits() {
+        ConnectionLimits limits = node.limits();
+        return new Limits(
+                node.connectionsMax(),
+                limits.subscriptionsMax(),
+                TimeUnit.MILLISECONDS.toNanos(limits.pingIntervalMillis()),
+                limits.pingsOutMax(),
+                monitor.address().host(),
+                monitor.secure() ? 0 : monitor.address().port(),
+                monitor.basePath(),
+                monitor.secure() ? monitor.address().port() : 0,
+                node.authenticator().timeoutMillis() / 1000.0,
+                limits.controlLineMaxBytes(),
+                limits.payloadMaxBytes(),
+                limits.pendingMaxBytes());
+    }
+
+    private Features features(NetworkStatus network) {
+        WebSocketConfig webSocket = node.webSocket();
+        ServerTls tls = node.tls();
+        TlsSettings settings = tls == null ? TlsSettings.OFF : tls.settings();
+        Off off = new Off();
+        return new Features(
+                cluster(network),
+                links(network, LinkProtocol.SUPER_CLUSTER),
+                links(network, LinkProtocol.LEAF),
+                off,
+                JetStreamPages.of(nodeInfo, node)
+                        .<Section>map(JetStreamPages::section)
+                        .orElse(off),
+                webSocket.isOn() ? WebSocket.of(webSocket) : off,
+                settings.timeoutMillis() / 1000.0,
+                TimeUnit.MILLISECONDS.toNanos(node.limits().writeDeadlineMillis()));
+    }
+
+    private Section links(NetworkStatus network, LinkProtocol protocol) {
+        return network.service(protocol)
+                .map(service -> Links.of(service, node.linkCertificates()))
+                .orElseGet(Off::new);
+    }
+
+    private Section cluster(NetworkStatus network) {
+        String name = network.clusterName().orElse(nodeInfo.names().clusterId());
+        LinkServiceStatus routes = network.service(LinkProtocol.ROUTE).orElse(null);
+        List<String> urls = new ArrayList<>();
+        node.peers().forEach(peer -> urls.add(new NodeInfo.Address(peer.host(), peer.port()).toString()));
+        if (routes == null) {
+            return nodeInfo.isClustered() || network.clusterName().isPresent()
+                    ? new Cluster(name, null, null, null, urls, List.of())
+                    : new Off();
+        }
+        routes.remotes().forEach(remote -> urls.addAll(remote.urls()));
+        return new Cluster(
+                name,
+                routes.host(),
+                routes.port(),
+                LinkSecurity.of(routes, node.linkCertificates()),
+                urls,
+                Remote.of(routes));
+    }
+
+    public Page jetStream(Query query) throws BadQueryException {
+        Optional<JetStreamPages> pages = JetStreamPages.of(nodeInfo, node);
+        if (pages.isPresent()) {
+            return pages.get().server(query, clock);
+        } else if (query.flag("leader-only")) {
+            throw new BadQueryException(JetStreamPages.NOT_LEADER);
+        }
+        return JsonRecords.page(Jsz.disabled(nodeInfo.names().serverId(), clock.instant()));
+    }
+
+    /** What {@code /jsz} reports about the account {@code acc}. */
+    public Page jetStreamAccount(Query query) throws BadQueryException {
+        return JetStreamPages.of(nodeInfo, node)
+                .orElseThrow(() -> new BadQueryException("jetstream not enabled"))
+                .account(query);
+    }
+}

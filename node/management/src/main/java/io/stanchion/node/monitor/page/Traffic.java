@@ -1,4 +1,0 @@
-package io.stanchion.node.monitor.page;
-
-/** A number of messages and their size, as nats-server reports them. */
-public record Traffic(long msgs, long bytes) {}

@@ -1,0 +1,101 @@
+package io.stanchion.node.server;
+
+import io.stanchion.gateway.connection.ClientPort;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.node.cluster.ClusterPeers;
+import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.config.ResolverConfig;
+import io.stanchion.node.resolver.AccountResolver;
+import io.stanchion.node.lifecycle.PeriodicTask;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls the certificate, key and CA files of all ports, of links and of {@code resolver_tls}, and reloads those that have changed. It never reads the
+ * configuration file, which an operator may be editing. It has a thread of its own, because a mounted secret can block. Thread-safe.
+ */
+public final class CertificateReloader implements AutoCloseable {
+    private static final long POLL_MILLIS = 1_000;
+
+    private final WatchedFiles clientFiles;
+    private final WatchedFiles webSocketFiles;
+    private final WatchedFiles linkFiles;
+    private final WatchedFiles peerFiles;
+    private final WatchedFiles resolverFiles;
+    private final ResolverConfig resolverConfig;
+    private final ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "certificate-reloader");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** Names the current files for the other nodes. Guarded by this. */
+    private NodeConfig peerConfig;
+
+    /** Create it before the ports load their files. */
+    public CertificateReloader(NodeConfig config) {
+        this.peerConfig = config;
+        this.clientFiles = new WatchedFiles("tls", config.gateway().tls().files());
+        this.webSocketFiles = new WatchedFiles(
+                "websocket.tls", config.gateway().webSocket().tls().files());
+        this.linkFiles = new WatchedFiles("links", config.links().tlsFiles());
+        this.peerFiles = new WatchedFiles(
+                "streaming.cluster.tls", config.cluster().security().files());
+        this.resolverConfig = config.accounts().resolver();
+        this.resolverFiles = new WatchedFiles("resolver_tls", resolverConfig.tlsFiles());
+    }
+
+    /**
+     * Starts polling.
+     *
+     * @param resolver null without an operator
+     */
+    public void start(
+            NatsServer gateway, ClusterPeers links, NodeLinks serverLinks, @Nullable AccountResolver resolver) {
+        Runnable poll = () -> {
+            poll(clientFiles, gateway.clientPort(ConnectionType.STANDARD));
+            poll(webSocketFiles, gateway.clientPort(ConnectionType.WEBSOCKET));
+            linkFiles.poll(serverLinks.tlsFiles(), serverLinks::reloadTls);
+            pollPeerFiles(links);
+            if (resolver != null) {
+                resolverFiles.poll(resolverConfig.tlsFiles(), resolver::renewCertificates);
+            }
+        };
+        var unused = poller.scheduleWithFixedDelay(
+                new PeriodicTask("reloading certificates", poll), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static void poll(WatchedFiles files, ClientPort port) {
+        ServerTls tls = port.tls();
+        files.poll(tls == null ? List.of() : tls.settings().files(), port::reloadTls);
+    }
+
+    private synchronized void pollPeerFiles(ClusterPeers links) {
+        NodeConfig config = peerConfig;
+        peerFiles.poll(config.cluster().security().files(), () -> links.renewCertificates(config));
+    }
+
+    /**
+     * Applies the secret or the certificates of a reloaded configuration to the links, and polls its files from now on.
+     *
+     * @throws IOException if they are unusable; then nothing changes
+     */
+    public synchronized void reconfigure(ClusterPeers links, NodeConfig changed) throws IOException {
+        links.renewCertificates(changed);
+        if (changed.cluster().security().isOn() == links.tls().isOn()) { // only a restart turns TLS on or off
+            peerConfig = changed;
+        }
+    }
+
+    /** Does not interrupt a reload in progress, which would log an unreadable file. */
+    @Override
+    public void close() {
+        poller.shutdown();
+    }
+}

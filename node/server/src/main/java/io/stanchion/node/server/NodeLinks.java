@@ -1,0 +1,218 @@
+package io.stanchion.node.server;
+
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.NodeFacts;
+import io.stanchion.gateway.link.NodeFacts.Topic;
+import io.stanchion.gateway.link.network.LinksConfig;
+import io.stanchion.gateway.link.network.ServerLinks;
+import io.stanchion.gateway.link.status.LinkCertificates;
+import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.link.status.NetworkStatus;
+import io.stanchion.gateway.net.NatsServer;
+import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.lifecycle.ListenAddresses.LinkPort;
+import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.lifecycle.PeriodicTask;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leaf nodes, gateways and routes of a node. Their ports are reserved at the start, and open with the port for clients. Thread-safe:
+ * the threads that open, reload and stop the node take turns.
+ */
+public final class NodeLinks implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeLinks.class);
+
+    private final ClusterIdentity identity;
+    private final Supplier<String> missingFeature;
+    private final NodeFacts facts;
+    private final LinkContext context;
+    private final ServerLinks links;
+    private final Lock lock = new ReentrantLock();
+
+    /** Changed under the lock. */
+    private volatile LinksConfig config;
+
+    // Guarded by the lock.
+    private boolean isStopping;
+    private boolean isClosed;
+
+    /**
+     * @param foundedNanos see {@link ClusterIdentity}
+     * @param missingFeature why the cluster cannot have links yet; empty once all nodes support them
+     * @throws IOException if a port is in use, or a certificate is unusable
+     */
+    public NodeLinks(
+            NodeConfig node,
+            NatsServer server,
+            NodeFacts facts,
+            LongSupplier foundedNanos,
+            Supplier<String> missingFeature)
+            throws IOException {
+        this.missingFeature = missingFeature;
+        this.config = node.links();
+        this.identity =
+                new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), foundedNanos);
+        this.facts = facts;
+        this.context = new LinkContext(server, facts, identity::name, identity::id);
+        this.links = new ServerLinks(context, config);
+        facts.set(Topic.SERVER_ID, List.of(server.serverId()));
+        facts.set(Topic.SERVER_NAME, List.of(server.serverName()));
+        var unused = facts.listen(Topic.SERVER_NAME, this::checkServerName);
+    }
+
+    /** A hub takes two spokes with one name for one server that has reconnected, and closes the older link. */
+    private void checkServerName() {
+        if (config.isOn() && facts.ofOthers(Topic.SERVER_NAME).contains(context.serverName())) {
+            log.error(
+                    "another node of this cluster also has the server_name {}, so other servers will close their links;"
+                            + " give each node a name of its own, or remove the setting",
+                    context.serverName());
+        }
+    }
+
+    /** Why the links must not open yet; empty if they may, or if there are none. */
+    public String unreadyReason() {
+        return config.isOn() ? missingPrecondition() : "";
+    }
+
+    /** An older node would stop at the first assignment of links, and would ignore the fence and the origin of a message. */
+    private String missingPrecondition() {
+        return identity.tryLoad() ? missingFeature.get() : "the log has no entry yet";
+    }
+
+    /** Starts accepting and dialling, unless the node is stopping. Clients are served even if another process has taken a port. */
+    public void open() {
+        lock.lock();
+        try {
+            if (!isStopping) {
+                if (config.isOn()) {
+                    log.info("Cluster name is {}", identity.name());
+                }
+                links.open();
+            }
+        } catch (IOException e) {
+            log.error("no links at a port until this node is started again: {}", e.getMessage());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Changes nothing, so that a reload can fail before it has applied any setting.
+     *
+     * @throws IOException if {@link #reconfigure} would refuse these settings
+     */
+    public void check(LinksConfig changed) throws IOException {
+        checkPrecondition(changed);
+        changed.readFiles();
+    }
+
+    private void checkPrecondition(LinksConfig changed) throws IOException {
+        String missing = changed.isOn() && !config.isOn() ? missingPrecondition() : "";
+        if (!missing.isEmpty()) {
+            throw new IOException("links cannot be added yet: " + missing);
+        }
+    }
+
+    /**
+     * Applies settings with the same addresses and names, and reads all certificates again.
+     *
+     * @throws IOException if a certificate is unusable; then nothing changes
+     */
+    public void reconfigure(LinksConfig changed) throws IOException {
+        lock.lock();
+        try {
+            if (!isStopping && (config.isOn() || changed.isOn())) {
+                checkPrecondition(changed);
+                links.reconfigure(changed);
+                config = changed;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The PEM files of the settings in force. */
+    public List<String> tlsFiles() {
+        return config.tlsFiles();
+    }
+
+    /** @throws IOException if a certificate is unusable; then nothing changes */
+    public void reloadTls() throws IOException {
+        lock.lock();
+        try {
+            reconfigure(config);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public LinkCertificates certificates() {
+        return links.certificates();
+    }
+
+    /** Logs a warning now and each day for each certificate that expires soon. */
+    public void watchExpiry(ScheduledExecutorService timers) {
+        Runnable warn = () -> certificates().expiryWarnings(Instant.now()).forEach(log::warn);
+        var unused = timers.scheduleWithFixedDelay(
+                new PeriodicTask("watching the certificates for links", warn), 0, 1, TimeUnit.DAYS);
+    }
+
+    public NetworkStatus status() {
+        return links.status();
+    }
+
+    /** The ports at which other servers connect. */
+    public List<LinkPort> ports() throws IOException {
+        List<LinkPort> ports = new ArrayList<>();
+        for (LinkServiceStatus service : status().services()) {
+            if (service.port() > 0) {
+                TlsSettings tls = service.tls();
+                List<String> addresses = NatsServer.urlsOf(service.host(), service.port());
+                ports.add(new LinkPort(service.protocol(), addresses, tls != null && tls.isOn()));
+            }
+        }
+        return ports;
+    }
+
+    public LinkContext context() {
+        return context;
+    }
+
+    /** Stops accepting links, and withdraws the addresses of this node. The links stay until {@link #close}. */
+    public void becomeLameDuck() {
+        lock.lock();
+        try {
+            isStopping = true;
+            links.becomeLameDuck();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Call it before the NATS server is closed, whose event loops the links use. A second call does nothing. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            isStopping = true;
+            if (!isClosed) {
+                isClosed = true;
+                links.close();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}

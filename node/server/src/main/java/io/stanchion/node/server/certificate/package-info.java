@@ -1,2 +1,0 @@
-/** Puts renewed certificate, key and CA files in force, without a signal. */
-package io.stanchion.node.server.certificate;

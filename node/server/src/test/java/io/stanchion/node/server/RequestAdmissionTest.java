@@ -1,0 +1,47 @@
+package io.stanchion.node.server;
+
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class RequestAdmissionTest {
+    private final AtomicBoolean clear = new AtomicBoolean(true);
+    private final RequestAdmission admission = new RequestAdmission(clear::get);
+
+    @Test
+    void shouldLetNobodyInBeforeItIsOpen() {
+        assertThat(admission.await()).isFalse();
+
+        admission.open();
+
+        assertThat(admission.await()).isTrue();
+    }
+
+    @Test
+    void shouldMakeRequestsWaitUntilTheWayIsClear() throws Exception {
+        clear.set(false);
+        admission.open();
+        CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(admission::await);
+        assertThat(waiting).isNotDone();
+
+        clear.set(true);
+        admission.wakeWaiters();
+
+        assertThat(waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void shouldDropWhatWaitsWhenAnotherLeads() throws Exception {
+        clear.set(false);
+        admission.open();
+        CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(admission::await);
+
+        admission.close();
+
+        assertThat(waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isFalse();
+    }
+}

@@ -1,0 +1,152 @@
+package io.stanchion.node.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.gateway.stan.StanSubjects;
+import io.stanchion.node.config.Program;
+import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.proto.filestore.ClientInfo;
+import io.stanchion.proto.filestore.SubState;
+import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.Channel;
+import io.stanchion.raftsm.store.DatabaseCopy;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DirectoryLoaderIT {
+    private static final String KEY = "secret";
+    private static final int LAST = 4_999;
+    private static final ChannelRow ORDERS = new ChannelRow(7, "orders", LAST, 0, 0, 0);
+    private static final ChannelRow EXPIRED = new ChannelRow(9, "expired", 41, 0, 0, 0);
+    private static final ClientInfo ALICE = client("alice");
+
+    @TempDir
+    private Path root;
+
+    private static ClientInfo client(String id) {
+        return ClientInfo.newBuilder()
+                .setId(id)
+                .setHeartbeatInbox("_INBOX." + id)
+                .setConnId(ByteString.copyFromUtf8(id))
+                .setUser("user of " + id)
+                .setRestricted(true)
+                .build();
+    }
+
+    private static SubState.Builder online(long id, String clientId) {
+        return SubState.newBuilder()
+                .setId(id)
+                .setClientId(clientId)
+                .setInbox("_INBOX." + id)
+                .setAckInbox("_INBOX.stan-ack-prod." + id)
+                .setMaxInFlight(5)
+                .setAckWaitSecs(30)
+                .setUser("user of " + clientId)
+                .setLastSent(200);
+    }
+
+    private static SubscriptionRow row(SubState.Builder state, long firstPending, long lastPending) {
+        return new SubscriptionRow(ORDERS.id(), state.build(), SequenceRanges.of(firstPending, lastPending));
+    }
+
+    private static ByteString record(long sequence) {
+        return MsgProto.newBuilder()
+                .setData(ByteString.copyFromUtf8("message " + sequence))
+                .build()
+                .toByteString();
+    }
+
+    private static TestDatabase fill(List<ClientInfo> clients, List<SubscriptionRow> subscriptions) throws Exception {
+        TestDatabase database = TestDatabase.create(SqlDialect.POSTGRES).createOldSchema();
+        try (Connection connection = database.sqlSource().connect();
+                SqlRowWriter writer = new SqlRowWriter(database.sqlSource(), connection, new PayloadEncryption(KEY, false))) {
+            writer.putServerInfo("prod", StanSubjects.DISCOVER_PREFIX);
+            writer.putChannels(List.of(ORDERS, EXPIRED));
+            for (long sequence = 100; sequence <= LAST; sequence++) {
+                writer.addMessage(ORDERS, sequence, 1_000 + sequence / 3, record(sequence));
+            }
+            writer.putClients(clients);
+            writer.putSubscriptions(subscriptions);
+            writer.flush();
+            connection.commit();
+        }
+        return database;
+    }
+
+    private void load(TestDatabase database, String clusterId, String key) throws Exception {
+        ConfigLoader.Run run = (ConfigLoader.Run)
+                new ConfigLoader(Program.STANCHION).load(new String[] {"-cid", clusterId, "-dir", root.toString()});
+        new DirectoryLoader(run.config(), root).load(database.sqlSource(), key, List.of());
+    }
+
+    @Test
+    void shouldKeepMessagesSessionsAndConsumersWithTheirOwners() throws Exception {
+        List<SubscriptionRow> ours = List.of(
+                row(online(1, "alice"), 198, 199),
+                row(online(2, "alice").setDurableName("d").setIsDurable(true), 150, 150),
+                row(online(3, "alice").setQueueGroup("a:b"), 101, 102),
+                row(online(4, "alice").setQueueGroup("a:b"), 103, 104));
+        SubState.Builder ofOldServer =
+                online(5, "bob").setAckInbox("_INBOX.x").setDurableName("d").setIsDurable(true);
+        List<SubscriptionRow> all = new ArrayList<>(ours);
+        all.add(row(ofOldServer, 90, 110));
+
+        load(fill(List.of(ALICE, client("bob")), all), "prod", KEY);
+
+        DatabaseCopy.read(root.resolve("db"), Encryption.off(), (state, messages) -> {
+            assertThat(state.sessionCount()).isOne();
+            assertThat(SqlRowMapper.client(state.session("alice"))).isEqualTo(ALICE);
+            assertThat(SqlRowMapper.channel(state.channel("expired"), EXPIRED.id()))
+                    .isEqualTo(EXPIRED);
+            Channel orders = state.channel("orders");
+            List<SubscriptionRow> loaded = orders.consumers().stream()
+                    .flatMap(consumer -> SqlRowMapper.subscriptions(consumer, ORDERS.id(), true).stream())
+                    .toList();
+            assertThat(loaded.stream().filter(row -> !row.state().getIsClosed()).map(DirectoryLoaderIT::withoutId))
+                    .containsExactlyInAnyOrderElementsOf(
+                            ours.stream().map(DirectoryLoaderIT::withoutId).toList());
+            assertThat(loaded)
+                    .filteredOn(row -> row.state().getIsClosed())
+                    .singleElement()
+                    .satisfies(row -> {
+                        assertThat(row.pending()).hasToString("100..110");
+                        assertThat(row.state().getUser()).isEqualTo("user of bob");
+                    });
+            List<Long> intact = new ArrayList<>();
+            messages.read(orders.id(), 1, LAST, (sequence, nanos, record) -> {
+                if (nanos == 1_000 + sequence / 3 && record.equals(record(sequence))) {
+                    intact.add(sequence);
+                }
+            });
+            assertThat(intact)
+                    .isEqualTo(LongStream.rangeClosed(100, LAST).boxed().toList());
+            return state;
+        });
+    }
+
+    private static SubscriptionRow withoutId(SubscriptionRow row) {
+        return new SubscriptionRow(
+                row.channelId(), row.state().toBuilder().clearId().build(), row.pending());
+    }
+
+    @Test
+    void shouldLeaveNoUsableDirectoryIfTheDatabaseIsWrong() throws Exception {
+        TestDatabase database = fill(List.of(), List.of());
+
+        assertThatThrownBy(() -> load(database, "other", KEY)).hasMessageContaining("belongs to cluster prod");
+        assertThatThrownBy(() -> load(database, "prod", "wrong"))
+                .hasMessageContaining("cannot be decrypted with this key");
+        database.execute("DELETE FROM Messages WHERE seq = 3000");
+        assertThatThrownBy(() -> load(database, "prod", KEY)).hasMessageContaining("lacks message 3000");
+        assertThat(root.resolve("identity")).doesNotExist();
+    }
+}

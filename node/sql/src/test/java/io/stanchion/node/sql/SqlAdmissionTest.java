@@ -1,0 +1,52 @@
+package io.stanchion.node.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeRecord;
+import io.stanchion.proto.Records;
+import io.stanchion.proto.Upload;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.DeadLetterProto;
+import io.stanchion.proto.command.DeadLettersProto;
+import io.stanchion.proto.command.ImportMessagesProto;
+import io.stanchion.proto.command.Refusal;
+import org.junit.jupiter.api.Test;
+
+class SqlAdmissionTest {
+    private static final int LARGE_BYTES = 2 << 20;
+
+    private final SqlAdmission admission = new SqlAdmission(new DatabaseCapacity(65_535, true), () -> false);
+
+    private static CommandProto.Builder importOf(int... recordBytes) {
+        ByteString run = ByteString.EMPTY;
+        for (int bytes : recordBytes) {
+            run = run.concat(Records.of(ByteString.copyFrom(new byte[bytes])));
+        }
+        return CommandProto.newBuilder()
+                .setImportMessages(
+                        ImportMessagesProto.newBuilder().setChannel("orders").setRecords(run));
+    }
+
+    @Test
+    void shouldJudgeEachMessageOfAnImportByItself() {
+        assertThat(admission.refusalOf(importOf(60_000, 60_000).build())).isEqualTo(Refusal.Code.NONE);
+        assertThat(admission.refusalOf(importOf(1, 70_000, 1).build())).isEqualTo(Refusal.Code.TOO_LARGE);
+    }
+
+    @Test
+    void shouldCountDataThatIsInChunks() {
+        CommandProto imported =
+                importOf(0).setUpload(Upload.of(LARGE_BYTES).toProto()).build();
+        DeadLetterProto letter = DeadLetterProto.newBuilder()
+                .setChannel("dead")
+                .setRecord(new LargeRecord(LargeRecord.DATA_ID_MIN, LARGE_BYTES, ByteString.EMPTY).toRun())
+                .build();
+        CommandProto letters = CommandProto.newBuilder()
+                .setDeadLetters(DeadLettersProto.newBuilder().addLetters(letter))
+                .build();
+
+        assertThat(admission.refusalOf(imported)).isEqualTo(Refusal.Code.TOO_LARGE);
+        assertThat(admission.refusalOf(letters)).isEqualTo(Refusal.Code.TOO_LARGE);
+    }
+}

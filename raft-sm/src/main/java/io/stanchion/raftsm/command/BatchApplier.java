@@ -1,0 +1,89 @@
+package io.stanchion.raftsm.command;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.command.Batch;
+import io.stanchion.proto.command.BatchReply;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.raftsm.effect.Effect;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.ProducerState;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Applies one log entry. Each batch is applied once; a duplicate gets the recorded reply. */
+public final class BatchApplier {
+    private BatchApplier() {}
+
+    /**
+     * Applies a batch deterministically: no clock, no randomness, no IO.
+     *
+     * @param term the Raft term of the entry
+     * @param index the Raft index of the entry
+     * @param batch as logged, {@code time_nanos} included; the log's clock is clamped inside so that it never goes back
+     * @throws IllegalStateException if the state is broken, or the batch did not pass {@link #check}: this node must
+     *     stop
+     */
+    public static Result apply(long term, long index, Batch batch, MachineState state) {
+        return apply(term, index, batch, state, () -> {});
+    }
+
+    /** @param afterCommand lets the caller measure the time of each command */
+    public static Result apply(long term, long index, Batch batch, MachineState state, Runnable afterCommand) {
+        ApplyContext context = new ApplyContext(term, index, state.advanceClock(term, batch.getTimeNanos()));
+        ProducerState gateway = state.producerState(batch.getGateway());
+        long incarnation = batch.getIncarnation();
+        if (gateway.isSuperseded(incarnation)) {
+            return unapplied(BatchReply.newBuilder().setSuperseded(true).setKnownIncarnation(gateway.incarnation()));
+        }
+        long expected = gateway.expectedNumber(incarnation);
+        if (batch.getNumber() == expected) {
+            Result result = applyCommands(context, batch, state, afterCommand);
+            gateway.applied(incarnation, expected, result.reply);
+            return result;
+        }
+        ByteString known = batch.getNumber() < expected ? gateway.replyTo(batch.getNumber()) : null;
+        return known != null
+                ? new Result(known, List.of())
+                : unapplied(BatchReply.newBuilder().setExpectedNumber(expected));
+    }
+
+    private static Result unapplied(BatchReply.Builder reply) {
+        return new Result(reply.build().toByteString(), List.of());
+    }
+
+    private static Result applyCommands(ApplyContext context, Batch batch, MachineState state, Runnable afterCommand) {
+        BatchReply.Builder replies = BatchReply.newBuilder();
+        List<Effect> effects = new ArrayList<>();
+        for (CommandProto proto : batch.getCommandsList()) {
+            Command command = CommandCodec.decode(proto);
+            Outcome outcome = applyUnlessStale(proto, command, batch, context, state);
+            state.changeLog().index().commit();
+            if (command.mayChange()) {
+                state.comparison().changed();
+            }
+            replies.addReplies(outcome.reply());
+            effects.addAll(outcome.effects());
+            afterCommand.run();
+        }
+        return new Result(replies.build().toByteString(), effects);
+    }
+
+    private static Outcome applyUnlessStale(
+            CommandProto proto, Command command, Batch batch, ApplyContext context, MachineState state) {
+        if (!state.linkAssignments().admits(proto.getLinkEpoch())) {
+            return Outcome.refused(Refusal.Code.LINK_REASSIGNED);
+        }
+        return StaleRequestFilter.isForReplacedSession(proto, batch.getLate(), state)
+                ? StaleRequestFilter.refuse()
+                : SessionOwners.apply(proto, command, context, state);
+    }
+
+    /** Returns why the batch must not enter the log, in one sentence; empty if the batch is valid. */
+    public static String check(Batch batch) {
+        return BatchValidator.validate(batch);
+    }
+
+    /** @param reply a serialized BatchReply */
+    public record Result(ByteString reply, List<Effect> effects) {}
+}

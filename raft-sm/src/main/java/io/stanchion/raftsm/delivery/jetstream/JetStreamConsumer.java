@@ -1,0 +1,478 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import io.stanchion.proto.Recipient;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.command.ConsumerProgress;
+import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.jetstream.ConsumerAck;
+import io.stanchion.proto.jetstream.ConsumerActivity;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.proto.jetstream.PullRequest;
+import io.stanchion.proto.jetstream.SequenceInfo;
+import io.stanchion.raftsm.delivery.OnDemandMember;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.StreamChange;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The leader's state of one JetStream consumer. It takes the requests of its clients, and decides when it needs a turn. Owned by the leader's thread. */
+final class JetStreamConsumer implements OnDemandMember.Demand, MatchCursor.Listener {
+    /** The next leader flags as many messages as are reserved. A consumer that is faster gets a larger reservation from its rate. */
+    private static final long RESERVED_FOR_DEMAND_MAX = 4_096;
+
+    private static final long DELETE_RETRY_NANOS = 1_000_000_000L;
+
+    /** The gateways give up on a query after some seconds, and may send further ones. So the oldest is dropped. */
+    private static final int AWAITING_MAX = 1_024;
+
+    private final OnDemandMember member;
+    private final JetStreamSink sink;
+    private final LongSupplier logNanos;
+    private final long term;
+    private final ConsumerAdvisories advisories;
+    private final MatchCursor cursor;
+    private final ConsumerSequences sequences;
+    private final Redeliveries redeliveries;
+    private final Acknowledgements acks;
+    private final DeletedMessages deleted;
+    private final Receivers receivers;
+    private final Pacer pacer;
+    private final MessageSender sender;
+    private JetStreamMemberState state;
+
+    /** Queries that wait for the count of the cursor. */
+    private final Deque<Runnable> awaitingCount = new ArrayDeque<>(0);
+
+    /** The information before the first delivery; null until it is known, and under a later leader. */
+    private @Nullable ConsumerInfo asCreated;
+
+    private boolean isNew;
+    private long acknowledgedNanos;
+
+    /** The last ack that has settled a message, or the first delivery after which no ack came. Only for operators. */
+    private long unacknowledgedSinceNanos;
+
+    /** When the consumer was last in use, for its {@code inactive_threshold}. */
+    private long activeNanos;
+
+    private long deleteRetryNanos;
+
+    /** The position from which this leader has used the present filter. */
+    private long filteredSince;
+
+    JetStreamConsumer(
+            OnDemandMember member,
+            JetStreamMemberState state,
+            boolean isCreated,
+            StreamFollowers followers,
+            long term,
+            LongSupplier logNanos,
+            JetStreamSink sink) {
+        this.member = member;
+        this.state = state.withoutPending();
+        this.term = term;
+        this.logNanos = logNanos;
+        this.sink = sink;
+        isNew = isCreated;
+        advisories = new ConsumerAdvisories(sink, state);
+        cursor = new MatchCursor(member, state, followers, sink, this);
+        if (!member.pending().isEmpty()) {
+            followers.add(cursor);
+        }
+        filteredSince = member.position();
+        sequences = new ConsumerSequences(state.record().getProgress(), isCreated);
+        redeliveries = new Redeliveries(member, state, advisories, term);
+        acks = new Acknowledgements(member, state.config(), redeliveries, sequences, advisories);
+        deleted = new DeletedMessages(member, redeliveries.exhausted(), sequences, advisories);
+        Supplier<Status> heartbeat = () -> Status.heartbeat(sequences.last(), member.position());
+        receivers = state.config().getDeliverSubject().isEmpty()
+                ? new WaitingPulls(member.id(), sink, heartbeat)
+                : new PushBinding(state, sink, heartbeat);
+        pacer = new Pacer(state);
+        sender = new MessageSender(
+                member,
+                state,
+                sink,
+                new MessageSender.Parts(cursor, sequences, redeliveries, acks, receivers, pacer),
+                isCreated);
+        acknowledgedNanos = state.record().getProgress().getAcknowledgedNanos();
+        unacknowledgedSinceNanos =
+                Math.max(acknowledgedNanos, state.record().getProgress().getDeliveredNanos());
+        activeNanos = logNanos.getAsLong();
+    }
+
+    JetStreamMemberState state() {
+        return state;
+    }
+
+    OnDemandMember member() {
+        return member;
+    }
+
+    // The log
+
+    /** @param deliveredUntilNanos when an earlier leader was last known to be active */
+    void start(long deliveredUntilNanos) {
+        member.serve(this);
+        if (isNew) {
+            advisories.publish(Advisory.Kind.CONSUMER_CREATED);
+            cursor.requireCount();
+        }
+        deleted.dropBelow(member.firstStored());
+        redeliveries.repeatDeliveriesSince(deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS, logNanos.getAsLong());
+        onTimer();
+    }
+
+    void configure(JetStreamMemberState changed) {
+        ConsumerConfig former = state.config();
+        ConsumerConfig config = changed.config();
+        boolean isFilterChanged =
+                changed.record().getFilterChanges() != state.record().getFilterChanges();
+        state = changed.withoutPending();
+        redeliveries.configure(config);
+        acks.configure(config);
+        pacer.configure(config);
+        sender.configure(config);
+        if (isFilterChanged) {
+            cursor.setFilter(SubjectFilter.of(JetStreamMemberState.filtersOf(config)));
+            filteredSince = member.position();
+            member.markUrgent(); // the next leader cannot repeat unreported deliveries of the former filter
+        }
+        if (receivers instanceof PushBinding push) {
+            push.configure(changed);
+        }
+        if (!config.getDeliverSubject().equals(former.getDeliverSubject())) {
+            redeliveries.repeatDeliveriesSince(Long.MIN_VALUE, logNanos.getAsLong());
+        }
+        activeNanos = logNanos.getAsLong();
+        onTimer();
+    }
+
+    @Override
+    public void onStreamChanged(StreamChange change) {
+        deleted.onStreamChanged(change);
+    }
+
+    @Override
+    public void onScanned(ScanResult.Verification verification) {
+        deleted.drop(verification.gone());
+        redeliveries.resolveInferred(verification);
+        if (isNew && cursor.isCounted()) {
+            isNew = false;
+            if (cursor.beforeSelection() > member.position()) {
+                acks.add(member.position() + 1, cursor.beforeSelection());
+                member.advance(cursor.beforeSelection());
+            }
+            asCreated = info();
+        }
+        sink.armTimer(member.id(), 0); // not at once: the dispatcher may not know the latest change yet
+    }
+
+    /** The consumer was deleted. */
+    void close() {
+        cursor.close();
+        receivers.close();
+        awaitingCount.forEach(Runnable::run);
+        advisories.publish(Advisory.Kind.CONSUMER_DELETED);
+        member.leave();
+        sink.cancel(member.id());
+    }
+
+    // Clients
+
+    boolean mayBeUsedBy(String restrictedUser) {
+        return member.mayBeUsedBy(restrictedUser);
+    }
+
+    boolean hasAcks() {
+        return sender.hasAcks();
+    }
+
+    /** Returns the sequence up to which the acks have taken effect. */
+    long acknowledge(SequenceRanges acked, List<ConsumerAck> others) {
+        long now = logNanos.getAsLong();
+        if (member.inferDelivered(Acknowledgements.lastOf(acked, others))) {
+            cursor.verifyPending();
+            cursor.requireCount(); // at once, because the filter may change
+        }
+        long pendingBefore = member.pending().size();
+        long until = acks.apply(acked, others, now);
+        if (member.pending().size() < pendingBefore) {
+            unacknowledgedSinceNanos = now;
+        }
+        acknowledgedNanos = now;
+        activeNanos = receivers instanceof WaitingPulls ? now : activeNanos;
+        member.markChanged();
+        member.onServed();
+        return until;
+    }
+
+    void onFlowControl(String token) {
+        if (receivers instanceof PushBinding push) {
+            push.onFlowControl(token, logNanos.getAsLong());
+            onChanged();
+        }
+    }
+
+    /** @param onEnded called once, when the request has ended in any way */
+    void pull(PullRequest request, String restrictedUser, Runnable onEnded) {
+        long now = logNanos.getAsLong();
+        Recipient recipient = Recipient.ofJetStream(request.getRequester());
+        Destination inbox =
+                new Destination(state.account(), request.getInbox(), "", recipient, request.getConnection());
+        Status refusal = Status.PUSH_BASED;
+        if (!member.mayBeUsedBy(restrictedUser)) {
+            refusal = Status.OF_ANOTHER_USER;
+        } else if (receivers instanceof WaitingPulls pulls && !member.isHeldBySubscriber()) {
+            member.takeFromOffline();
+            activeNanos = now;
+            refusal = Status.ofExceededLimit(request, state.config());
+            refusal = refusal != null || !request.getNoWait() ? refusal : refusalOfNoWait(request);
+            if (refusal == null && pulls.hasRoom(state.config().getMaxWaiting(), now)) {
+                pulls.add(inbox, request, onEnded, now);
+                member.onServed();
+                return;
+            } else if (refusal == null && request.getIdleHeartbeatNanos() <= 0) {
+                // A client with heartbeats notices the silence, and does not ask again at once.
+                refusal = Status.TOO_MANY_WAITING;
+            }
+        }
+        if (refusal != null) {
+            sink.send(member.id(), inbox, refusal);
+        }
+        onEnded.run();
+    }
+
+    void onShutdown() {
+        if (receivers instanceof WaitingPulls pulls) {
+            touch();
+            pulls.onShutdown();
+        }
+    }
+
+    private @Nullable Status refusalOfNoWait(PullRequest request) {
+        if (!cursor.isCounted() || redeliveries.firstDue() != null) {
+            return null;
+        } else if (cursor.count() == 0) {
+            return request.getExpiresNanos() > 0 ? null : Status.NO_MESSAGES;
+        }
+        return receivers.demand() >= cursor.count() ? Status.REQUESTS_PENDING : null;
+    }
+
+    /** Passes the information about the consumer to the caller, as soon as {@code num_pending} is known. */
+    void query(boolean isAsCreated, Consumer<ConsumerInfo> onInfo) {
+        if (awaitingCount.size() == AWAITING_MAX) {
+            awaitingCount.remove();
+        }
+        awaitingCount.add(() -> onInfo.accept(isAsCreated && asCreated != null ? asCreated : info()));
+        onChanged();
+    }
+
+    private ConsumerInfo info() {
+        PendingMessages pending = member.pending();
+        ConsumerInfo.Builder info = ConsumerInfo.newBuilder()
+                .setStream(state.stream())
+                .setName(state.record().getName())
+                .setCreatedNanos(state.record().getCreatedNanos())
+                .setConfig(state.config())
+                .setDelivered(SequenceInfo.newBuilder()
+                        .setConsumerSeq(sequences.last())
+                        .setStreamSeq(member.position())
+                        .setLastActiveNanos(sender.deliveredNanos()))
+                .setAckFloor(SequenceInfo.newBuilder()
+                        .setConsumerSeq(sequences.floor(pending))
+                        .setStreamSeq(member.ackFloor())
+                        .setLastActiveNanos(acknowledgedNanos))
+                .setNumAckPending(member.pendingOfAll())
+                .setNumRedelivered(member.index().redeliveredMessages())
+                .setNumPending(cursor.count() + member.undelivered().size())
+                .setActivity(activity());
+        receivers.addTo(info, touch());
+        return info.build();
+    }
+
+    private ConsumerActivity.Builder activity() {
+        ConsumerActivity.Builder activity = ConsumerActivity.newBuilder()
+                .setUnacknowledgedSinceNanos(member.pending().isEmpty() ? 0 : unacknowledgedSinceNanos)
+                .setExhausted(redeliveries.exhausted().size());
+        redeliveries.exhausted().ranges().forEach(range -> activity.setLastExhausted(range.last()));
+        Range worst = member.index().mostRedelivered();
+        return worst == null
+                ? activity
+                : activity.setWorstSequence(worst.first()).setWorstRedeliveries(worst.redeliveries());
+    }
+
+    // Turns and timers
+
+    /** Returns the present time, and records it if the consumer has been in use until now. */
+    private long touch() {
+        long now = logNanos.getAsLong();
+        if (receivers.isActive()
+                || (receivers instanceof WaitingPulls && redeliveries.nextDeadline() != Long.MAX_VALUE)) {
+            activeNanos = now;
+        }
+        return now;
+    }
+
+    void serve() {
+        long now = touch();
+        cursor.follow();
+        if (cursor.isCounted()) {
+            unacknowledgedSinceNanos = member.pending().isEmpty() ? now : unacknowledgedSinceNanos;
+            sender.takeTurn(now);
+        }
+        member.onServed();
+    }
+
+    void onTimer() {
+        long now = touch();
+        redeliveries.expire(now);
+        if (now >= receivers.nextTimer()) {
+            receivers.onTimer(now);
+        }
+        if (now >= inactiveNanos() && !receivers.isActive()) {
+            deleteRetryNanos = now + DELETE_RETRY_NANOS;
+            sink.propose(DeleteConsumerProto.newBuilder()
+                    .setAccount(state.account())
+                    .setStream(state.stream())
+                    .setName(state.record().getName())
+                    .setConsumer(member.id())
+                    .setTerm(term)
+                    .build());
+        }
+        member.onServed();
+    }
+
+    /** When the consumer is deleted unless a client uses it. */
+    private long inactiveNanos() {
+        long threshold = JetStreamMemberState.duration(state.config().getInactiveThresholdNanos());
+        return threshold == 0 ? Long.MAX_VALUE : Math.max(activeNanos + threshold, deleteRetryNanos);
+    }
+
+    @Override
+    public void onChanged() {
+        cursor.follow();
+        if (!awaitingCount.isEmpty()) {
+            answerQueries();
+        }
+        long now = touch();
+        boolean isPaced = pacer.waitUntilNanos() > now;
+        if (receivers.mayBeReady() && !isPaced) {
+            prepareTurn();
+        }
+        long timer = Math.min(redeliveries.nextDeadline(), receivers.nextTimer());
+        timer = Math.min(timer, isPaced ? pacer.waitUntilNanos() : Long.MAX_VALUE);
+        sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
+    }
+
+    private void answerQueries() {
+        cursor.requireCount();
+        if (cursor.isCounted()) {
+            List<Runnable> queries = List.copyOf(awaitingCount);
+            awaitingCount.clear();
+            queries.forEach(Runnable::run);
+        }
+    }
+
+    private void prepareTurn() {
+        Range due = sender.nextDue();
+        if (due != null && redeliveries.isUnverified(due) && cursor.isCounted()) {
+            cursor.verifyPending();
+        }
+        cursor.requireMatches();
+        if (!cursor.isCounted()) {
+            return;
+        }
+        if (cursor.count() == 0 && redeliveries.firstDue() == null) {
+            receivers.onDrained();
+        }
+        boolean hasMessages = due != null || sender.hasNew();
+        if (hasMessages && sequences.available() > 0) {
+            sink.schedule(member.id());
+        } else if (hasMessages) {
+            sequences.reservation().markBlocked();
+            member.markUrgent();
+        } else if (sequences.available() < Math.min(1, credit())) {
+            member.markChanged(); // so that the next message need not wait for the log
+        }
+    }
+
+    @Override
+    public long credit() {
+        return receivers.mayBeReady() ? Math.min(receivers.demand(), sender.window()) : 0;
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return receivers.isActive();
+    }
+
+    @Override
+    public void endRequests() {
+        if (receivers instanceof WaitingPulls pulls) {
+            pulls.endAll(Status.RESUMED);
+        }
+    }
+
+    @Override
+    public List<Range> takeDue() {
+        return redeliveries.takeDue();
+    }
+
+    @Override
+    public void takeOver(Range range) {
+        redeliveries.takeOver(range);
+        onChanged();
+    }
+
+    // Reports
+
+    @Override
+    public void addTo(ConsumerProgress.Builder report) {
+        long wanted = JetStreamMemberState.RESERVED_WITHOUT_ACKS;
+        if (hasAcks()) {
+            // Each pending message makes room for a new one, or is redelivered.
+            long room = sender.window() + member.pending().size();
+            wanted = Math.min(RESERVED_FOR_DEMAND_MAX, Math.min(receivers.demand(), room));
+        }
+        report.setJetStream(JetStreamProgress.newBuilder()
+                .setConsumerSeq(sequences.last())
+                .setReservedConsumerSeq(sequences.reservation().next(sequences.last(), wanted))
+                .setFloorConsumerSeq(sequences.floor(member.pending()))
+                .setMaybeDelivered(sender.maybeDelivered())
+                .setDeliveredNanos(sender.deliveredNanos())
+                .setAcknowledgedNanos(acknowledgedNanos)
+                .setFilterChanges(state.record().getFilterChanges())
+                .setFilteredSince(state.record().getFilterChanges() == 0 ? 0 : filteredSince)
+                .addAllExhausted(
+                        SequenceRanges.covering(redeliveries.exhausted().ranges())
+                                .toPairs())
+                .addAllAcknowledged(acks.takeUnreported()));
+    }
+
+    @Override
+    public void onReported(ConsumerProgress report) {
+        sequences.reservation().extendTo(report.getJetStream().getReservedConsumerSeq());
+    }
+
+    @Override
+    public void onReportLost(ConsumerProgress report) {
+        acks.onReportLost(report.getJetStream());
+    }
+
+    @Override
+    public boolean isOverReserved() {
+        return sequences.reservation().isOverReserved();
+    }
+}

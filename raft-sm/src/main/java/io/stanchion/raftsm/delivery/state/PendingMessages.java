@@ -1,0 +1,480 @@
+package io.stanchion.raftsm.delivery.state;
+
+import io.stanchion.raftsm.budget.PendingCharge;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Messages that were delivered to one subscriber and not acknowledged yet, as ranges with the same deadline and history. Not thread-safe.
+ *
+ * <p>A short range may have gaps (see {@link Span}), so scattered acks cost one bit each. A gap is always a message that the consumer has
+ * settled, and never one that is pending elsewhere. So the ranges of all members of a consumer do not overlap, and a range can move to
+ * another member as a whole.
+ *
+ * <p>The size may exceed the subscriber's window: after a durable has resumed with a smaller window, or when a queue member takes over
+ * messages of a member that left. Then nothing new is delivered until the size is below the window again.
+ */
+public final class PendingMessages {
+    /**
+     * A leader sends at once. So a message that was delivered longer than this before a leader or a connection was lost
+     * has arrived, and only later messages may be lost. This is wrong for a subscriber that reads so slowly that
+     * messages queue up for it, and for a subscriber whose host was unreachable: such a subscriber gets the messages
+     * again when their deadline has passed.
+     */
+    public static final long IN_FLIGHT_NANOS = 5_000_000_000L;
+
+    /** The deadline of messages that wait until the log has them as dead letters. */
+    public static final long EXHAUSTED = Long.MAX_VALUE;
+
+    private static final Listener NOBODY = new Listener() {
+        @Override
+        public void onAdded(Range range) {}
+
+        @Override
+        public void onRemoved(Range range) {}
+    };
+
+    /** By first sequence. */
+    private final TreeMap<Long, Range> ranges = new TreeMap<>();
+
+    private final Listener listener;
+    private long size;
+
+    /** Is called after each change. A range that is modified is removed, and then its successors are added. */
+    public interface Listener {
+        void onAdded(Range range);
+
+        void onRemoved(Range range);
+    }
+
+    /** For ranges that are kept for a moment only, and not charged. */
+    public PendingMessages() {
+        this(NOBODY);
+    }
+
+    public PendingMessages(Listener listener) {
+        this.listener = listener;
+    }
+
+    /** For ranges that are charged, and whose changes need not be followed. */
+    public static PendingMessages chargedTo(PendingCharge charge) {
+        return new PendingMessages(new Listener() {
+            @Override
+            public void onAdded(Range range) {
+                charge.addRanges(1);
+            }
+
+            @Override
+            public void onRemoved(Range range) {
+                charge.addRanges(-1);
+            }
+        });
+    }
+
+    /**
+     * @param gaps as in {@link Span}
+     * @param deadlineNanos {@link #EXHAUSTED} if these messages are not redelivered any more
+     * @param redeliveries how often these messages were redelivered
+     * @param failures how many deliveries were sent and never acknowledged
+     * @param term term of the last delivery; 0 if they were never sent to the present subscriber
+     * @param hasIgnoredAck whether an ack for the last delivery was not recorded, so that it has not failed. Only the leader knows this
+     */
+    public record Range(
+            long first,
+            long last,
+            long gaps,
+            long deadlineNanos,
+            int redeliveries,
+            int failures,
+            long term,
+            boolean hasIgnoredAck) {
+        /** All of {@code first..last}, without failed deliveries. */
+        public Range(long first, long last, long deadlineNanos, int redeliveries, long term) {
+            this(first, last, 0, deadlineNanos, redeliveries, 0, term, false);
+        }
+
+        /** The sequences of these messages. */
+        public Span span() {
+            return new Span(first, last, gaps);
+        }
+
+        public long size() {
+            return span().size();
+        }
+
+        /** The messages within {@code from..to}. There must be at least one. */
+        public Range part(long from, long to) {
+            return with(span().part(from, to));
+        }
+
+        /** Up to {@code count} messages, beginning with {@code from}, which must be one of these. */
+        public Range take(long from, long count) {
+            return with(span().take(from, count));
+        }
+
+        /** The next message after this sequence; greater than {@code last} if there is none. */
+        public long after(long sequence) {
+            return span().ceiling(sequence + 1);
+        }
+
+        private Range with(Span span) {
+            return new Range(
+                    span.first(), span.last(), span.gaps(), deadlineNanos, redeliveries, failures, term, hasIgnoredAck);
+        }
+
+        /** The same messages, which the present subscriber was never sent. */
+        public Range unsent() {
+            return unsent(deadlineNanos);
+        }
+
+        /** Like {@link #unsent()}, with another deadline. */
+        public Range unsent(long newDeadlineNanos) {
+            return new Range(first, last, gaps, newDeadlineNanos, redeliveries, failures, 0, false);
+        }
+
+        /** The same messages, which the leader of this term has sent. */
+        public Range sent(long newTerm) {
+            return new Range(first, last, gaps, deadlineNanos, redeliveries, failures, newTerm, false);
+        }
+
+        public Range withDeadline(long newDeadlineNanos) {
+            return new Range(first, last, gaps, newDeadlineNanos, redeliveries, failures, term, hasIgnoredAck);
+        }
+
+        /** The same messages, delivered once more. */
+        public Range redelivered(long newDeadlineNanos, long newTerm) {
+            int count = redeliveries == Integer.MAX_VALUE ? Integer.MAX_VALUE : redeliveries + 1;
+            return new Range(first, last, gaps, newDeadlineNanos, count, failures, newTerm, false);
+        }
+
+        /** The same messages, with one more failed delivery. */
+        public Range failed() {
+            return new Range(first, last, gaps, deadlineNanos, redeliveries, failures + 1, term, false);
+        }
+
+        private Range withIgnoredAck() {
+            return new Range(first, last, gaps, deadlineNanos, redeliveries, failures, term, true);
+        }
+
+        /** The same messages, which are not redelivered any more. */
+        public Range exhausted() {
+            return new Range(first, last, gaps, EXHAUSTED, redeliveries, failures, term, false);
+        }
+
+        public boolean isExhausted() {
+            return deadlineNanos == EXHAUSTED;
+        }
+
+        private boolean isContinuedBy(Range next) {
+            return last + 1 == next.first && gaps == 0 && next.gaps == 0 && hasSameHistory(next);
+        }
+
+        private boolean hasSameHistory(Range other) {
+            return deadlineNanos == other.deadlineNanos
+                    && redeliveries == other.redeliveries
+                    && failures == other.failures
+                    && term == other.term
+                    && hasIgnoredAck == other.hasIgnoredAck;
+        }
+    }
+
+    // Queries
+
+    /** The number of messages. */
+    public long size() {
+        return size;
+    }
+
+    public boolean isEmpty() {
+        return size == 0;
+    }
+
+    /** A copy, in sequence order. */
+    public List<Range> ranges() {
+        return List.copyOf(ranges.values());
+    }
+
+    public int rangeCount() {
+        return ranges.size();
+    }
+
+    /** A view of the ranges that begin within {@code from..to}, in sequence order. */
+    public Collection<Range> rangesBeginningIn(long from, long to) {
+        return Collections.unmodifiableCollection(
+                ranges.subMap(from, true, to, true).values());
+    }
+
+    /** The ranges that begin at one of these sequences, in sequence order. */
+    public List<Range> rangesBeginningIn(SequenceRanges sequences) {
+        List<Range> found = new ArrayList<>();
+        forEachOverlap(sequences, i -> {
+            found.addAll(rangesBeginningIn(sequences.first(i), sequences.last(i)));
+            return i + 1;
+        });
+        return found;
+    }
+
+    /** Whether any of these messages is pending. */
+    public boolean hasAny(long first, long last) {
+        Range range = atOrAfter(first);
+        return range != null && range.span().containsAny(first, last);
+    }
+
+    /** {@code Long.MAX_VALUE} if nothing is pending. */
+    public long first() {
+        return ranges.isEmpty() ? Long.MAX_VALUE : ranges.firstKey();
+    }
+
+    /** The range with this message; null if it is not pending. */
+    public @Nullable Range rangeContaining(long sequence) {
+        Range range = atOrAfter(sequence);
+        return range != null && range.span().contains(sequence) ? range : null;
+    }
+
+    /** The parts of the ranges that lie within {@code first..last}, in sequence order. */
+    public List<Range> within(long first, long last) {
+        List<Range> parts = new ArrayList<>();
+        Range range = atOrAfter(first);
+        while (range != null && range.first <= last) {
+            if (range.span().containsAny(first, last)) {
+                parts.add(range.part(first, last));
+            }
+            range = range.last < last ? atOrAfter(range.last + 1) : null;
+        }
+        return parts;
+    }
+
+    /** How many are pending of this message and later ones. */
+    public long sizeFrom(long sequence) {
+        long count = size;
+        for (Range range : ranges.headMap(sequence).values()) {
+            count -= range.part(range.first, sequence - 1).size();
+        }
+        return count;
+    }
+
+    /** The first range that ends with this sequence or later; null if there is none. */
+    public @Nullable Range atOrAfter(long sequence) {
+        Map.Entry<Long, Range> entry = ranges.floorEntry(sequence);
+        if (entry == null || entry.getValue().last < sequence) {
+            entry = ranges.higherEntry(sequence);
+        }
+        return entry == null ? null : entry.getValue();
+    }
+
+    private @Nullable Range atOrBefore(long sequence) {
+        Map.Entry<Long, Range> entry = ranges.floorEntry(sequence);
+        return entry == null ? null : entry.getValue();
+    }
+
+    /**
+     * Passes the index of each of the given ranges that overlaps a pending range. Skips the others with a binary search, because each
+     * member of a queue group is asked about the sequences of the whole group.
+     *
+     * @param action returns the next index that it has not dealt with
+     */
+    private void forEachOverlap(SequenceRanges given, IntUnaryOperator action) {
+        int i = 0;
+        while (i < given.ranges()) {
+            Range range = atOrAfter(given.first(i));
+            if (range == null) {
+                return;
+            } else if (range.first <= given.last(i)) {
+                i = action.applyAsInt(i);
+            } else {
+                i = given.indexAtOrAfter(range.first);
+            }
+        }
+    }
+
+    // Adding
+
+    /**
+     * Adds a range, and merges it with adjacent ranges that have the same history and no gaps.
+     *
+     * @throws IllegalStateException if it overlaps a pending range
+     */
+    public void add(Range added) {
+        Range whole = added;
+        Range before = requireNoOverlap(added);
+        if (before != null && before.isContinuedBy(added)) {
+            drop(before);
+            whole = whole.with(Span.of(before.first, whole.last));
+        }
+        Range after = ranges.get(added.last + 1);
+        if (after != null && added.isContinuedBy(after)) {
+            drop(after);
+            whole = whole.with(Span.of(whole.first, after.last));
+        }
+        put(whole);
+    }
+
+    /** Like {@link #add}, if the consumer has settled all messages between the previous range and this one. They may become gaps. */
+    public void addAfterSettled(Range added) {
+        Range before = requireNoOverlap(added);
+        if (before != null && before.hasSameHistory(added) && Span.fitsBitmap(before.first, added.last)) {
+            drop(before);
+            put(before.with(before.span().followedBy(added.span())));
+        } else {
+            add(added);
+        }
+    }
+
+    /** Like {@link #add}, without merging. So a copy has the same ranges as its original, and is charged the same. */
+    public void restore(Range range) {
+        requireNoOverlap(range);
+        put(range);
+    }
+
+    /** Returns the range before this one, if any. */
+    private @Nullable Range requireNoOverlap(Range added) {
+        Range before = atOrBefore(added.last);
+        if (before != null && before.last >= added.first) {
+            throw new IllegalStateException("granted twice: " + added + " overlaps " + before);
+        }
+        return before;
+    }
+
+    // Removing
+
+    /** Removes the pending part of {@code first..last}, and leaves no range across it. Returns the number of removed messages. */
+    public long remove(long first, long last) {
+        long sizeBefore = size;
+        for (Range range = atOrAfter(first); range != null && range.first <= last; range = atOrAfter(first)) {
+            drop(range);
+            if (range.first < first) {
+                put(range.part(range.first, first - 1));
+            }
+            if (last < range.last) {
+                put(range.part(last + 1, range.last));
+                break;
+            }
+        }
+        return sizeBefore - size;
+    }
+
+    /** Like {@link #remove}, for each of these ranges. */
+    public void removeAll(SequenceRanges sequences) {
+        removeAll(sequences, () -> true);
+    }
+
+    /**
+     * Like {@link #remove}, for each of these ranges. Unlike {@link #settle}, it makes no gaps. Returns the number of removed messages.
+     *
+     * @param maySplit whether there is memory for one more range. If not, messages in the middle of a range stay
+     */
+    public long removeAll(SequenceRanges sequences, BooleanSupplier maySplit) {
+        long sizeBefore = size;
+        forEachOverlap(sequences, i -> {
+            Range before = atOrBefore(sequences.first(i) - 1);
+            if (before == null || before.last <= sequences.last(i) || maySplit.getAsBoolean()) {
+                remove(sequences.first(i), sequences.last(i));
+            }
+            return i + 1;
+        });
+        return sizeBefore - size;
+    }
+
+    /**
+     * Removes messages that will never be pending again, at any member. Returns how many of them were pending.
+     *
+     * @param maySplit whether there is memory for one more range. If not, messages in the middle of a long range stay pending
+     */
+    public long settle(SequenceRanges done, BooleanSupplier maySplit) {
+        long sizeBefore = size;
+        forEachOverlap(done, i -> settleNext(done, i, maySplit));
+        return sizeBefore - size;
+    }
+
+    /** Settles the range of {@code done} with this index, and perhaps later ones. Returns the next index. */
+    private int settleNext(SequenceRanges done, int index, BooleanSupplier maySplit) {
+        long first = done.first(index);
+        long last = done.last(index);
+        Range range = atOrBefore(first - 1);
+        if (range == null || range.last <= last) {
+            remove(first, last);
+        } else if (Span.fitsBitmap(range.first, range.last)) {
+            return addGaps(range, done, index);
+        } else if (maySplit.getAsBoolean()) {
+            split(range, first, last);
+        }
+        return index + 1;
+    }
+
+    /** Settles all acks inside a short range with one change, beginning with this index. Returns the next index. */
+    private int addGaps(Range range, SequenceRanges done, int index) {
+        Span left = range.span();
+        int next = index;
+        for (; next < done.ranges() && done.last(next) < range.last; next++) {
+            left = left.without(done.first(next), done.last(next));
+        }
+        if (left.gaps() != range.gaps) {
+            drop(range);
+            put(range.with(left));
+        }
+        return next;
+    }
+
+    /** Makes two ranges of a long one. If the ack is near an end, that end becomes a bitmap, which takes further acks for free. */
+    private void split(Range range, long first, long last) {
+        Span head = range.span().take(range.first, Span.BITMAP_LENGTH);
+        Span tail = Span.of(range.last - Span.BITMAP_LENGTH + 1, range.last);
+        if (last < head.last()) {
+            drop(range);
+            put(range.with(head.without(first, last)));
+            put(range.part(head.last() + 1, range.last));
+        } else if (first > tail.first()) {
+            drop(range);
+            put(range.part(range.first, tail.first() - 1));
+            put(range.with(tail.without(first, last)));
+        } else {
+            remove(first, last);
+        }
+    }
+
+    /** Marks the ranges in which {@link #settle} has left these messages. Returns how many it has left. */
+    public long markIgnored(SequenceRanges done) {
+        long[] ignored = {0};
+        forEachOverlap(done, i -> {
+            Range range = rangeContaining(done.first(i));
+            if (range != null) {
+                drop(range);
+                put(range.withIgnoredAck());
+                ignored[0] += done.last(i) - done.first(i) + 1;
+            }
+            return i + 1;
+        });
+        return ignored[0];
+    }
+
+    /** Removes messages that are not stored any more. Returns whether there were any. */
+    public boolean dropBelow(long firstStored) {
+        return size > 0 && ranges.firstKey() < firstStored && remove(0, firstStored - 1) > 0;
+    }
+
+    /** Removes all ranges, and returns them in sequence order. */
+    public List<Range> takeAll() {
+        List<Range> all = ranges();
+        all.forEach(this::drop);
+        return all;
+    }
+
+    private void put(Range range) {
+        ranges.put(range.first, range);
+        size += range.size();
+        listener.onAdded(range);
+    }
+
+    private void drop(Range range) {
+        ranges.remove(range.first);
+        size -= range.size();
+        listener.onRemoved(range);
+    }
+}

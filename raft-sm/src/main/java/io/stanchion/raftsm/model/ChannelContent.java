@@ -1,0 +1,90 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.stream.ContentRow;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.IndexStore;
+import io.stanchion.raftsm.model.row.ChannelMessages;
+import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * The messages of a channel of NATS Streaming at one moment. They have one subject and few holes, so they need no index. Any thread may use
+ * it, except for {@link #firstSince}.
+ */
+final class ChannelContent extends StreamContent {
+    private final ChannelMessages stored;
+    private final ByteString subject;
+    private final SequenceRanges deleted;
+
+    ChannelContent(Index index, ContentRow row, ChannelMessages stored, ByteString subject) {
+        super(index, row);
+        this.stored = stored;
+        this.subject = subject;
+        deleted = stored.deleted();
+        first = stored.first();
+        last = stored.last();
+        messages = stored.count();
+        bytes = stored.bytes();
+        subjects = Math.min(1, messages);
+    }
+
+    @Override
+    public StreamContent readView(IndexStore written) {
+        return this;
+    }
+
+    @Override
+    public boolean contains(long sequence) {
+        return sequence >= first && sequence <= last && !deleted.encloses(sequence, sequence);
+    }
+
+    @Override
+    public long firstSince(long timestampNanos) {
+        return deleted.nextAbsent(stored.firstSince(timestampNanos));
+    }
+
+    @Override
+    public FilterMatches matches(SubjectFilter filter, long from, long to, int messagesMax, WorkBudget work) {
+        long start = deleted.nextAbsent(Math.max(from, first));
+        long end = Math.min(to, last);
+        if (start > end || !filter.matches(subject)) {
+            return new FilterMatches(SequenceRanges.EMPTY, Math.max(end, from - 1));
+        }
+        long until = Math.min(end, start + messagesMax - 1);
+        return new FilterMatches(deleted.complement(start, until), until);
+    }
+
+    @Override
+    public long count(SubjectFilter filter, long from, WorkBudget work) {
+        long start = Math.max(from, first);
+        return filter.matches(subject)
+                ? Math.max(0, last - start + 1) - deleted.from(start).size()
+                : 0;
+    }
+
+    @Override
+    public long lastOf(SubjectFilter filter, WorkBudget work) {
+        if (messages == 0 || !filter.matches(subject)) {
+            return 0;
+        }
+        return contains(last) ? last : deleted.first(deleted.ranges() - 1) - 1;
+    }
+
+    @Override
+    public void forEachLast(SubjectFilter filter, WorkBudget work, LongConsumer visitor) {
+        long sequence = lastOf(filter, work);
+        if (sequence != 0) {
+            visitor.accept(sequence);
+        }
+    }
+
+    @Override
+    public void forEachSubject(SubjectFilter filter, WorkBudget work, ObjLongConsumer<ByteString> visitor) {
+        if (messages > 0 && filter.matches(subject)) {
+            visitor.accept(subject, messages);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.stanchion.raftsm.model;
+
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
+import io.stanchion.raftsm.delivery.jetstream.ScanResult;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** Finds the next messages of a consumer in one version of its stream. It may read the disk, so the leader runs it on another thread. */
+public final class ConsumerScan {
+    /** How many messages one query of the index returns at most. */
+    private static final int STEP_MESSAGES = 1_024;
+
+    /** A scan ends with this many matches, unless it selects the last messages of subjects. */
+    private static final int MESSAGES_MAX = 16_384;
+
+    /** More deleted ranges than this stay pending until they are due. More inferred ones need another scan. */
+    private static final int VERIFIED_RANGES_MAX = 65_536;
+
+    /** A larger selection needs further scans. */
+    private static final int SELECTED_MAX = 1 << 20;
+
+    private final ScanRequest request;
+    private final StreamContent content;
+    private final WorkBudget work;
+    private final PendingMessages matches = new PendingMessages();
+    private long scannedUntil;
+    private boolean isFull;
+
+    /** What the start policy selects up to {@link #selectedUntil}, from the first inferred or undelivered message on. Ascending. */
+    private long[] selected = {};
+
+    private long selectedUntil;
+
+    /** The selected messages that are not delivered yet, also those beyond {@link #selectedUntil}. */
+    private long selectedCount;
+
+    private ConsumerScan(ScanRequest request, StreamContent content, WorkBudget work) {
+        this.request = request;
+        this.content = content;
+        this.work = work;
+        scannedUntil = request.first() - 1;
+    }
+
+    /** @param work may {@link WorkBudget#until interrupt} the scan, but must not run out */
+    public static ScanResult run(ScanRequest request, StreamContent content, WorkBudget work) {
+        return new ConsumerScan(request, content, work).run();
+    }
+
+    private ScanResult run() {
+        List<Range> inferred =
+                request.unverified().stream().filter(ScanRequest::isInferred).toList();
+        long lowest = inferred.isEmpty() ? request.first() : inferred.get(0).first();
+        if (lowest <= request.selectionEnd()) {
+            select(lowest);
+        }
+        long count = selectedCount;
+        if (request.isCounting()) {
+            long from = Math.max(request.first(), request.selectionEnd() + 1);
+            count += from > content.last() ? 0 : content.count(request.filter(), from, work);
+        }
+        long sizeMax = matches.size() + MESSAGES_MAX;
+        while (!isFull && scannedUntil < content.last() && matches.size() < sizeMax) {
+            int step = (int) Math.max(request.rangesMax(), matches.size()); // scattered matches fill the ranges at once
+            FilterMatches found = content.matches(
+                    request.filter(), scannedUntil + 1, content.last(), Math.min(step, MESSAGES_MAX), work);
+            for (int i = 0; i < found.ranges().ranges(); i++) {
+                add(found.ranges().first(i), found.ranges().last(i));
+            }
+            scannedUntil = isFull ? scannedUntil : found.scannedUntil();
+        }
+        PendingMessages delivered = new PendingMessages();
+        long verifiedUntil = findDelivered(inferred, delivered);
+        return new ScanResult(
+                content.version(),
+                content.last(),
+                matches,
+                scannedUntil,
+                count,
+                new ScanResult.Verification(gone(), SequenceRanges.covering(delivered.ranges()), verifiedUntil));
+    }
+
+    private void add(long first, long last) {
+        isFull |= matches.rangeCount() >= request.rangesMax();
+        if (!isFull) {
+            matches.addAfterSettled(new Range(first, last, 0, 0, 0));
+            scannedUntil = last;
+        }
+    }
+
+    /** Finds the selected messages from this sequence on. A subject with a newer message than the selection gets that one. */
+    private void select(long lowest) {
+        LowestSequences found = new LowestSequences(SELECTED_MAX, request.selectionEnd());
+        LongConsumer collect = sequence -> {
+            if (sequence >= lowest && sequence <= request.selectionEnd()) {
+                found.add(sequence);
+                selectedCount += sequence >= request.first() ? 1 : 0;
+            }
+        };
+        if (request.selection() == ScanRequest.Selection.LAST) {
+            collect.accept(lastOfSelection(Math.max(lowest, content.first())));
+        } else {
+            content.forEachLast(request.filter(), work, collect);
+        }
+        selected = found.toSortedArray();
+        selectedUntil = found.completeUntil();
+        for (int i = indexOfSelected(request.first()); i < selected.length && !isFull; i++) {
+            add(selected[i], selected[i]);
+        }
+        scannedUntil = isFull ? scannedUntil : Math.max(scannedUntil, selectedUntil);
+        isFull |= scannedUntil < request.selectionEnd();
+    }
+
+    private int indexOfSelected(long from) {
+        int found = Arrays.binarySearch(selected, from);
+        return found >= 0 ? found : -found - 1;
+    }
+
+    /** The last match up to the end of the selection; 0 if there is none. */
+    private long lastOfSelection(long lowest) {
+        long last = content.lastOf(request.filter(), work);
+        if (last <= request.selectionEnd()) {
+            return last;
+        }
+        long end = request.selectionEnd();
+        long found = 0;
+        // The steps grow, because a mirror can have a hole of any length.
+        for (long step = STEP_MESSAGES; found == 0 && end >= lowest; step += Math.min(step, end)) {
+            long start = Math.max(lowest, end - step + 1);
+            found = lastBetween(start, end);
+            end = start - 1;
+        }
+        return found;
+    }
+
+    private long lastBetween(long start, long end) {
+        long last = 0;
+        for (long next = start; next <= end; ) {
+            FilterMatches found = content.matches(request.filter(), next, end, STEP_MESSAGES, work);
+            SequenceRanges ranges = found.ranges();
+            last = ranges.ranges() == 0 ? last : ranges.last(ranges.ranges() - 1);
+            next = found.scannedUntil() + 1;
+        }
+        return last;
+    }
+
+    /** Collects the inferred messages that the consumer delivers. Returns how far it has examined them. */
+    private long findDelivered(List<Range> inferred, PendingMessages delivered) {
+        for (Range range : inferred) {
+            for (int i = indexOfSelected(range.first()); i < selected.length && selected[i] <= range.last(); i++) {
+                delivered.add(new Range(selected[i], selected[i], 0, 0, 0));
+                if (delivered.rangeCount() >= VERIFIED_RANGES_MAX) {
+                    return selected[i];
+                }
+            }
+            if (range.first() <= request.selectionEnd()
+                    && selectedUntil < Math.min(range.last(), request.selectionEnd())) {
+                return selectedUntil;
+            }
+            long next = Math.max(range.first(), request.selectionEnd() + 1);
+            while (next <= Math.min(range.last(), content.last())) {
+                FilterMatches found = content.matches(request.filter(), next, range.last(), STEP_MESSAGES, work);
+                for (int i = 0; i < found.ranges().ranges(); i++) {
+                    delivered.add(
+                            new Range(found.ranges().first(i), found.ranges().last(i), 0, 0, 0));
+                }
+                if (delivered.rangeCount() >= VERIFIED_RANGES_MAX) {
+                    return found.scannedUntil();
+                }
+                next = found.scannedUntil() + 1;
+            }
+        }
+        return inferred.isEmpty() ? 0 : inferred.get(inferred.size() - 1).last();
+    }
+
+    private SequenceRanges gone() {
+        List<Range> gone = new ArrayList<>();
+        for (Range range : request.unverified()) {
+            long next = range.first();
+            while (next <= Math.min(range.last(), content.last()) && gone.size() < VERIFIED_RANGES_MAX) {
+                FilterMatches found = content.matches(SubjectFilter.ALL, next, range.last(), STEP_MESSAGES, work);
+                for (int i = 0; i < found.ranges().ranges(); i++) {
+                    addGone(gone, next, found.ranges().first(i) - 1);
+                    next = found.ranges().last(i) + 1;
+                }
+                addGone(gone, next, Math.min(range.last(), found.scannedUntil()));
+                next = found.scannedUntil() + 1;
+            }
+        }
+        return SequenceRanges.covering(gone);
+    }
+
+    private static void addGone(List<Range> gone, long first, long last) {
+        if (first <= last) {
+            gone.add(new Range(first, last, 0, 0, 0));
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.jetstream.SourceInfo;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.proto.jetstream.StreamSource;
+import io.stanchion.proto.stream.CopyPosition;
+import io.stanchion.proto.stream.CopyProto;
+import io.stanchion.proto.stream.OriginsRow;
+import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.proto.stream.StreamRow;
+import io.stanchion.proto.stream.UnstoredRecords;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The mirror or the sources of one stream. The leader reads the messages of a {@link CopyStep}, and one command stores them and moves the
+ * position. A command for another version has no effect, so each message is copied once, also across leader changes. Owned by the apply thread.
+ */
+public final class CopySources {
+    /** In a mirror, each message may be a run of its own. */
+    private static final int STEP_MESSAGES_MAX = 2_048;
+
+    private final Streams streams;
+    private final Stream stream;
+    private List<CopySource> origins = new ArrayList<>();
+    private long version;
+
+    /** @param stored has no positions for a new stream */
+    CopySources(Streams streams, Stream stream, StreamConfig config, OriginsRow stored) {
+        this.streams = streams;
+        this.stream = stream;
+        version = stored.getVersion();
+        for (StreamSource source : StreamSources.of(config)) {
+            int index = origins.size();
+            origins.add(new CopySource(
+                    stream,
+                    source,
+                    index < stored.getPositionsCount()
+                            ? stored.getPositions(index)
+                            : CopyPosition.getDefaultInstance()));
+        }
+    }
+
+    void addTo(StreamRow.Builder row) {
+        if (version > 0) {
+            row.getOriginsBuilder()
+                    .setVersion(version)
+                    .addAllPositions(
+                            origins.stream().map(origin -> origin.position).toList());
+        }
+    }
+
+    void addTo(StreamInfo.Builder info) {
+        for (CopySource origin : origins) {
+            SourceInfo progress = origin.info(streams.get(stream.account(), origin.source.getName()));
+            if (stream.config().hasMirror()) {
+                info.setMirror(progress);
+            } else {
+                info.addSources(progress);
+            }
+        }
+    }
+
+    List<CopySource> all() {
+        return origins;
+    }
+
+    /** A channel of NATS Streaming is never copied: it has permissions of its own, and may be exposed after the copy was configured. */
+    private @Nullable Stream streamOf(CopySource origin) {
+        Stream named = streams.get(stream.account(), origin.source.getName());
+        return named instanceof ChannelStream ? null : named;
+    }
+
+    /** Follows the configuration of the stream. A source that stays keeps its position. */
+    void configure() {
+        List<StreamSource> wanted = StreamSources.of(stream.config());
+        if (origins.isEmpty() && wanted.isEmpty()) {
+            return;
+        }
+        Map<StreamSource, CopyPosition> positions = new LinkedHashMap<>();
+        origins.forEach(origin -> positions.put(StreamSources.identityOf(origin.source), origin.position));
+        origins = wanted.stream()
+                .map(source -> new CopySource(
+                        stream,
+                        source,
+                        positions.getOrDefault(StreamSources.identityOf(source), CopyPosition.getDefaultInstance())))
+                .toList();
+        version++;
+    }
+
+    /** Null if there is nothing to copy. The origins take turns. Changes nothing, and does a bounded amount of work. */
+    public @Nullable CopyStep nextStep() {
+        for (int i = 0; i < origins.size() && !stream.config().getSealed(); i++) {
+            int index = (int) ((version + i) % origins.size());
+            CopySource origin = origins.get(index);
+            Stream from = streamOf(origin);
+            if (from != null
+                    && (!origin.hasBegun(from)
+                            || origin.next(from) <= from.content().last())) {
+                return stepOf(index, from);
+            }
+        }
+        return null;
+    }
+
+    private CopyStep stepOf(int index, Stream from) {
+        CopySource origin = origins.get(index);
+        StreamContent content = from.content();
+        long first = origin.next(from);
+        if (origin.source.hasOptStartTimeNanos() && origin.firstCopied(from) == 0) {
+            first = Math.max(first, content.firstSince(origin.source.getOptStartTimeNanos()));
+        }
+        int messagesMax = origin.position.hasError() ? 1 : STEP_MESSAGES_MAX;
+        FilterMatches found = content.matches(origin.filter, first, content.last(), messagesMax, WorkBudget.step(origin.filter));
+        CopyProto command = CopyProto.newBuilder()
+                .setStreamId(stream.channel().id())
+                .setVersion(version)
+                .setOriginIndex(index)
+                .setOriginId(from.channel().id())
+                .setLast(found.scannedUntil())
+                .build();
+        return new CopyStep(stream.account(), stream.config(), origin.source, found.ranges(), command);
+    }
+
+    /** Applies a step. If the stream refuses a message, the position stays before it, and the reply has the error. */
+    public StreamReply copy(PublishProto run, ByteString records, JetStreamLimits limits, EffectCollector out) {
+        CopyProto step = run.getCopy();
+        boolean isCurrent = step.getStreamId() == stream.channel().id()
+                && step.getVersion() == version
+                && step.getOriginIndex() < origins.size();
+        CopySource origin = isCurrent ? origins.get(step.getOriginIndex()) : null;
+        Stream from = origin == null ? null : streamOf(origin);
+        if (origin == null || from == null || from.channel().id() != step.getOriginId()) {
+            return StreamReply.getDefaultInstance();
+        }
+        long first = origin.next(from);
+        if (step.getSequencesCount() > 0 && step.getSequences(0) < first) {
+            return StreamReply.getDefaultInstance();
+        }
+        StreamReply stored =
+                stream.publish(records, limits, out, publication -> publication.copy(step, run.getConditionsList()));
+        origin.position = positionAfter(step, stored, origin.firstCopied(from), out.timeNanos());
+        version++;
+        stream.channel().changed();
+        if (first <= origin.position.getLast()) {
+            from.release(first, origin.position.getLast(), out);
+        }
+        return origin.position.hasError()
+                ? StreamReply.newBuilder().setError(origin.position.getError()).build()
+                : StreamReply.getDefaultInstance();
+    }
+
+    private static CopyPosition positionAfter(CopyProto step, StreamReply stored, long firstCopied, long nowNanos) {
+        CopyPosition.Builder position = CopyPosition.newBuilder()
+                .setOriginId(step.getOriginId())
+                .setLast(step.getLast())
+                .setActiveNanos(nowNanos);
+        int copied = step.getSequencesCount();
+        for (UnstoredRecords unstored : stored.getExceptionsList()) {
+            if (unstored.hasError()) {
+                copied = unstored.getIndex();
+                position.setLast(step.getSequences(copied) - 1).setError(unstored.getError());
+            }
+        }
+        return position.setFirst(firstCopied == 0 && copied > 0 ? step.getSequences(0) : firstCopied)
+                .build();
+    }
+}

@@ -1,0 +1,16 @@
+package io.stanchion.raftsm.model;
+
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamSource;
+import io.stanchion.proto.stream.CopyProto;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+
+/**
+ * The next messages that the leader should copy to a stream. Immutable.
+ *
+ * @param config of the stream that gets them
+ * @param ranges their sequences in the origin; may be empty
+ * @param command for these ranges, still without sequences and times
+ */
+public record CopyStep(
+        String account, StreamConfig config, StreamSource source, SequenceRanges ranges, CopyProto command) {}

@@ -1,0 +1,226 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.JetStreamMemberRecord;
+import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.proto.record.SubscriptionRow;
+import io.stanchion.raftsm.budget.BudgetCharge;
+import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.effect.Effect;
+import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.Changes;
+import io.stanchion.raftsm.model.row.RowKeys;
+import io.stanchion.raftsm.model.row.StoredRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The member of a {@link Consumer} that stands for all its JetStream clients. It has their configuration, and what they have not acknowledged.
+ * No session owns it. If the consumer has no other member, the row of this one also has the position. Owned by the apply thread.
+ */
+public final class JetStreamMember extends StoredRow {
+    private final long id;
+    private final Consumer consumer;
+    private final Stream stream;
+    private final PendingRows pendingRows;
+    private final BudgetCharge charge;
+
+    /** Without the position and the pending messages. */
+    private JetStreamMemberRecord record;
+
+    private SubjectFilter filter;
+    private SequenceRanges exhausted;
+
+    JetStreamMember(ChangeLog changeLog, long id, Consumer consumer, Stream stream, JetStreamMemberRecord stored) {
+        super(changeLog);
+        this.id = id;
+        this.consumer = consumer;
+        this.stream = stream;
+        record = stored.toBuilder().clearLastSent().clearPending().build();
+        filter = filterOf(stored.getConfig());
+        exhausted = SequenceRanges.fromPairs(stored.getProgress().getExhaustedList());
+        pendingRows = new PendingRows(changeLog, this, this::key, consumer);
+        charge = budget().newCharge(ownerOf(stream, stored));
+        charge.set(costOf(stored));
+    }
+
+    static BudgetOwner ownerOf(Stream stream, JetStreamMemberRecord record) {
+        String user = record.getRequester().getUser();
+        return new BudgetOwner(stream.account(), user, user.isEmpty() ? record.getSource() : 0);
+    }
+
+    static long costOf(JetStreamMemberRecord record) {
+        ConsumerConfig config = record.getConfig();
+        int parts = config.getFilterSubjectsCount() + config.getMetadataCount() + config.getBackoffNanosCount();
+        return MemoryCost.ofJetStreamMember(
+                record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
+    }
+
+    private static SubjectFilter filterOf(ConsumerConfig config) {
+        return SubjectFilter.of(JetStreamMemberState.filtersOf(config));
+    }
+
+    /** Whether the consumer is a durable of NATS Streaming. */
+    public boolean isShared() {
+        return id != consumer.id();
+    }
+
+    /** Each durable of an exposed channel has this member, also if no client of JetStream has ever asked for it. */
+    public boolean isUsed() {
+        return !isShared() || record.getUsed();
+    }
+
+    public long id() {
+        return id;
+    }
+
+    public String name() {
+        return record.getName();
+    }
+
+    public ConsumerConfig config() {
+        return record.getConfig();
+    }
+
+    public Consumer consumer() {
+        return consumer;
+    }
+
+    public Stream stream() {
+        return stream;
+    }
+
+    public PendingMessages pending() {
+        return pendingRows.pending();
+    }
+
+    JetStreamMemberRecord record() {
+        return record;
+    }
+
+    /** The record for the successor of a moved consumer. No consumer sequence is used again. */
+    JetStreamMemberRecord.Builder recordAfterMove() {
+        long used = Math.max(
+                record.getProgress().getConsumerSeq(), record.getProgress().getReservedConsumerSeq());
+        return record.toBuilder()
+                .setProgress(JetStreamProgress.newBuilder().setConsumerSeq(used).setFloorConsumerSeq(used));
+    }
+
+    SubjectFilter filter() {
+        return filter;
+    }
+
+    /** Whether the log has no ack of this message, provided that it matches the filter. */
+    public boolean needs(long sequence) {
+        return consumer.isUnsettled(sequence) || exhausted.encloses(sequence, sequence);
+    }
+
+    /** Whether this message was certainly acknowledged, provided that it matches the filter. An earlier filter may have skipped it. */
+    boolean hasAcknowledged(long sequence) {
+        return sequence > record.getFilteredSince() && !needs(sequence);
+    }
+
+    /** Takes the configuration and the owner of an update. Returns whether the filter has changed. */
+    boolean configure(JetStreamMemberRecord wanted) {
+        SubjectFilter former = filter;
+        filter = filterOf(wanted.getConfig());
+        boolean isFilterChanged = !filter.equals(former);
+        record = record.toBuilder()
+                .setConfig(wanted.getConfig())
+                .setRequester(wanted.getRequester())
+                .setSource(wanted.getSource())
+                .setUsed(record.getUsed() || wanted.getUsed())
+                .setConfigured(wanted.getConfigured())
+                .setFilteredSince(isFilterChanged ? stream.channel().last() : record.getFilteredSince())
+                .setFilterChanges(record.getFilterChanges() + (isFilterChanged ? 1 : 0))
+                .build();
+        charge.transfer(ownerOf(stream, record));
+        charge.set(costOf(record));
+        if (consumer.members().isEmpty()) {
+            consumer.transfer(charge.owner());
+        }
+        changed();
+        return isFilterChanged;
+    }
+
+    /** Applies the part of a report that only JetStream has, after the consumer has applied the rest. */
+    public void update(JetStreamProgress report, EffectCollector out) {
+        // Only the leader knows how far the former filter has come.
+        boolean knowsFilter = report.getFilterChanges() == record.getFilterChanges();
+        boolean isFirstWithFilter =
+                knowsFilter && report.getFilterChanges() != record.getProgress().getFilterChanges();
+        record = record.toBuilder()
+                .setFilteredSince(isFirstWithFilter ? report.getFilteredSince() : record.getFilteredSince())
+                .setProgress(report.toBuilder().clearAcknowledged())
+                .setUsed(record.getUsed() || (isShared() && report.getReservedConsumerSeq() > 0))
+                .build();
+        exhausted = SequenceRanges.fromPairs(report.getExhaustedList());
+        changed();
+        JetStreamMembers.of(stream).release(SequenceRanges.fromPairs(report.getAcknowledgedList()), out);
+        if (isFirstWithFilter) {
+            JetStreamMembers.of(stream).releaseAll(out);
+        }
+    }
+
+    /** The effect that gives the leader this member. */
+    public Effect.JetStreamMemberChanged toEffect(boolean isCreated) {
+        JetStreamMemberState state = new JetStreamMemberState(
+                id,
+                stream.account(),
+                stream.config().getName(),
+                stream.config().getChannel(),
+                stream.content().version(),
+                consumer.deliverableUntil(),
+                record,
+                pending().ranges());
+        return new Effect.JetStreamMemberChanged(consumer.state(), state, isCreated);
+    }
+
+    // Row
+
+    PendingRows pendingRows() {
+        return pendingRows;
+    }
+
+    /** The row of this member, and those of its pending messages. */
+    public List<StoredRow> rows() {
+        List<StoredRow> all = new ArrayList<>(pendingRows.blocks());
+        all.add(this);
+        return all;
+    }
+
+    @Override
+    protected void closeCharges() {
+        charge.close();
+        pendingRows.delete();
+    }
+
+    @Override
+    protected StoredRow aggregate() {
+        return consumer;
+    }
+
+    @Override
+    protected Changes.Table table() {
+        return Changes.Table.SUBSCRIPTIONS;
+    }
+
+    @Override
+    protected ByteString key() {
+        return RowKeys.of(consumer.channel().id(), id);
+    }
+
+    @Override
+    protected ByteString value() {
+        JetStreamMemberRecord.Builder stored = record.toBuilder()
+                .setLastSent(isShared() ? 0 : consumer.lastSent())
+                .addAllPending(pendingRows.inline());
+        return SubscriptionRow.newBuilder().setJetStream(stored).build().toByteString();
+    }
+}

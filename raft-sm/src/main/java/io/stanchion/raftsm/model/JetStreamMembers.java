@@ -1,0 +1,288 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.JetStreamMemberRecord;
+import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.record.PendingBlockRecord;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.StreamChange;
+import io.stanchion.raftsm.effect.Effect;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** The JetStream consumers of one stream, by name. Owned by the apply thread. */
+public final class JetStreamMembers implements StreamConsumers {
+    /** A later start cannot be reached, and leaves room to add to it. */
+    private static final long START_MAX = 1L << 62;
+
+    private final MachineState state;
+    private final Stream stream;
+    private final TreeMap<String, JetStreamMember> byName = new TreeMap<>();
+
+    /** The acks of the report that is being applied. */
+    private SequenceRanges acknowledged = SequenceRanges.EMPTY;
+
+    private JetStreamMembers(MachineState state, Stream stream) {
+        this.state = state;
+        this.stream = stream;
+    }
+
+    /** The consumers of a stream that may have none yet. */
+    public static JetStreamMembers of(MachineState state, Stream stream) {
+        if (stream.consumers() instanceof JetStreamMembers known) {
+            return known;
+        }
+        JetStreamMembers created = new JetStreamMembers(state, stream);
+        stream.attach(created);
+        return created;
+    }
+
+    static JetStreamMembers of(Stream stream) {
+        return (JetStreamMembers) stream.consumers();
+    }
+
+    public @Nullable JetStreamMember get(String name) {
+        return byName.get(name);
+    }
+
+    /** Sorted by name. */
+    public Collection<JetStreamMember> all() {
+        return byName.values();
+    }
+
+    // Creating, updating and deleting
+
+    /** Why the owner of this record cannot have it in memory, instead of the present one if there is any; null if it can. */
+    public @Nullable Refusal memoryRefusal(JetStreamMemberRecord wanted) {
+        JetStreamMember known = byName.get(wanted.getName());
+        BudgetOwner owner = JetStreamMember.ownerOf(stream, wanted);
+        boolean isOwn = known != null && owner.equals(JetStreamMember.ownerOf(stream, known.record()));
+        long released = known != null && isOwn ? JetStreamMember.costOf(known.record()) : -ConsumerName.NONE.cost();
+        long bytes = JetStreamMember.costOf(wanted) - released;
+        return bytes <= 0 ? null : state.budget().refusal(owner, bytes);
+    }
+
+    /** @param wanted name, configuration and owner */
+    public void create(JetStreamMemberRecord wanted, EffectCollector out) {
+        long id = state.subscriptions().nextId();
+        ConsumerConfig config = wanted.getConfig();
+        boolean isReserving = out.isDelivering() && config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE;
+        JetStreamMemberRecord record = wanted.toBuilder()
+                .setConsumer(id)
+                .setLastSent(startOf(config) - 1)
+                .setCreatedNanos(out.timeNanos())
+                .setLastAtCreation(stream.channel().last())
+                .setProgress(JetStreamProgress.newBuilder()
+                        .setReservedConsumerSeq(isReserving ? JetStreamMemberState.RESERVED_WITHOUT_ACKS : 0))
+                .build();
+        JetStreamMember created = restore(id, record, List.of());
+        created.changed();
+        if (out.isDelivering()) {
+            out.add(created.toEffect(true));
+        }
+    }
+
+    /** Adds a member to a durable of NATS Streaming. */
+    void join(Consumer durable, JetStreamMemberRecord wanted, EffectCollector out) {
+        JetStreamMember created = restore(
+                state.subscriptions().nextId(),
+                wanted.toBuilder().setConsumer(durable.id()).build(),
+                List.of());
+        created.changed();
+        if (out.isDelivering()) {
+            out.add(created.toEffect(true));
+        }
+    }
+
+    /** Removes the JetStream member of a durable of NATS Streaming, if it has one. */
+    public static void leave(Consumer durable, EffectCollector out) {
+        JetStreamMember member = durable.jetStreamMember();
+        if (member != null) {
+            of(member.stream()).delete(member, out);
+        }
+    }
+
+    /** Whether clients of JetStream have a position in this channel. */
+    public static boolean areUsing(Channel channel) {
+        Stream stream = channel.stream();
+        return stream != null
+                && stream.consumers() instanceof JetStreamMembers members
+                && members.all().stream().anyMatch(JetStreamMember::isUsed);
+    }
+
+    /** The first sequence to look at. The leader finds the last messages of subjects, because that may read all subjects. */
+    long startOf(ConsumerConfig config) {
+        Channel channel = stream.channel();
+        long start = switch (config.getDeliverPolicy()) {
+            case DELIVER_NEW -> channel.last() + 1;
+            case DELIVER_LAST ->
+                SubjectFilter.of(JetStreamMemberState.filtersOf(config)).isAll() ? channel.last() : 0;
+            case DELIVER_BY_START_SEQUENCE ->
+                config.getOptStartSeq() < 0 ? START_MAX : Math.min(START_MAX, config.getOptStartSeq());
+            case DELIVER_BY_START_TIME -> stream.content().firstSince(config.getOptStartTimeNanos());
+            default -> 0;
+        };
+        return Math.max(1, Math.max(start, channel.first()));
+    }
+
+    /** Adds a consumer from the row of its JetStream member. */
+    public JetStreamMember restore(long id, JetStreamMemberRecord stored, List<PendingBlockRecord> blocks) {
+        Consumer consumer = stored.getConsumer() != id
+                ? Objects.requireNonNull(state.consumer(stored.getConsumer()))
+                : state.subscriptions()
+                        .newConsumerWithoutSubscriptions(
+                                id, stream.channel(), JetStreamMember.ownerOf(stream, stored), stored.getLastSent());
+        JetStreamMember member = new JetStreamMember(state.changeLog(), id, consumer, stream, stored);
+        member.pendingRows().restore(stored.getPendingList(), blocks);
+        consumer.setJetStreamMember(member);
+        byName.put(member.name(), member);
+        return member;
+    }
+
+    public void update(JetStreamMember member, JetStreamMemberRecord wanted, EffectCollector out) {
+        boolean isFilterChanged = member.configure(wanted);
+        if (out.isDelivering()) {
+            out.add(member.toEffect(false));
+        }
+        if (isFilterChanged) {
+            releaseAll(out);
+        }
+    }
+
+    public void delete(JetStreamMember member, EffectCollector out) {
+        remove(member, out);
+        releaseAll(out);
+        if (stream instanceof ChannelStream && member.isUsed()) {
+            stream.channel().touch(out.activeNanos());
+            state.inactivityTimers().arm(stream.channel(), out);
+        }
+    }
+
+    /**
+     * Replaces an ordinary consumer with one that continues after {@code lastSent}. As in {@link ConsumerSeek}, the new ID makes all that is in
+     * flight obsolete. Earlier messages count as acknowledged, and the deliver policy selects nothing any more.
+     */
+    public void move(JetStreamMember former, long lastSent, EffectCollector out) {
+        long id = state.subscriptions().nextId();
+        JetStreamMemberRecord record = former.recordAfterMove()
+                .setConsumer(id)
+                .setLastSent(lastSent)
+                .clearLastAtCreation()
+                .clearFilteredSince()
+                .clearFilterChanges()
+                .build();
+        removeForMove(former, out);
+        JetStreamMember moved = restore(id, record, List.of());
+        moved.changed();
+        if (out.isDelivering()) {
+            out.add(moved.toEffect(true));
+        }
+        stream.release(stream.channel().first(), lastSent, out);
+    }
+
+    /** The caller adds the successor in the same command, so the stream keeps its messages. */
+    public static void removeForMove(JetStreamMember member, EffectCollector out) {
+        of(member.stream()).remove(member);
+        if (out.isDelivering()) {
+            out.add(new Effect.JetStreamMemberLeft(member.id(), true));
+        }
+    }
+
+    private void remove(JetStreamMember member, EffectCollector out) {
+        remove(member);
+        if (out.isDelivering()) {
+            out.add(new Effect.JetStreamMemberLeft(member.id(), false));
+        }
+    }
+
+    private void remove(JetStreamMember member) {
+        byName.remove(member.name());
+        if (member.isShared()) {
+            member.consumer().removeJetStreamMember();
+            member.delete();
+        } else {
+            member.delete();
+            state.subscriptions().remove(member.consumer());
+        }
+    }
+
+    // Retention
+
+    void releaseAll(EffectCollector out) {
+        if (stream.config().getRetention() == StreamConfig.Retention.INTEREST) {
+            stream.release(stream.channel().first(), stream.channel().last(), out);
+        }
+    }
+
+    void release(SequenceRanges done, EffectCollector out) {
+        if (stream.config().getRetention() != StreamConfig.Retention.LIMITS && done.ranges() > 0) {
+            acknowledged = done;
+            stream.release(done, out);
+            acknowledged = SequenceRanges.EMPTY;
+        }
+    }
+
+    @Override
+    public LongPredicate neededOf(ByteString subject) {
+        List<JetStreamMember> matching = byName.values().stream()
+                .filter(member -> member.filter().matches(subject))
+                .toList();
+        if (stream.config().getRetention() == StreamConfig.Retention.WORKQUEUE) {
+            // The filters of a work queue do not overlap.
+            return sequence -> !acknowledged.encloses(sequence, sequence)
+                    && (matching.isEmpty() || !matching.get(0).hasAcknowledged(sequence));
+        }
+        return sequence -> {
+            for (JetStreamMember member : matching) {
+                if (member.needs(sequence)) {
+                    return true;
+                }
+            }
+            return false;
+        };
+    }
+
+    // The stream
+
+    @Override
+    public int count() {
+        return byName.size();
+    }
+
+    @Override
+    public int filterCount() {
+        int count = 0;
+        for (JetStreamMember member : byName.values()) {
+            count += member.filter().patterns().size();
+        }
+        return count;
+    }
+
+    @Override
+    public @Nullable ApiError checkUpdate(StreamConfig wanted) {
+        return ConsumerRules.checkStreamUpdate(wanted, byName.values());
+    }
+
+    @Override
+    public void onChanged(StreamChange change, EffectCollector out) {
+        if (out.isDelivering() && !byName.isEmpty()) {
+            out.add(new Effect.StreamMessagesChanged(change));
+        }
+    }
+
+    @Override
+    public void onDeleted(EffectCollector out) {
+        List.copyOf(byName.values()).forEach(member -> remove(member, out));
+    }
+}

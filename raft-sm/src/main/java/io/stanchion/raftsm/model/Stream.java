@@ -1,0 +1,422 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamConfig.Retention;
+import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.proto.jetstream.StreamState;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PurgeProto;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.proto.stream.StreamRow;
+import io.stanchion.raftsm.budget.BudgetCharge;
+import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.StreamChange;
+import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
+import io.stanchion.raftsm.effect.Effect.MessageExpiresAt;
+import io.stanchion.raftsm.effect.Effect.MessagesExpire;
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link Channel} that only a stream of JetStream has. It is stored in the row of the channel. Owned by the apply thread.
+ *
+ * <p>A command removes only as many messages as the {@link WorkBudget} of its entry allows. Ticks remove the rest: the oldest messages until the limits
+ * of the stream hold, and in a sweep those that are beyond the limit of their subject, or that no consumer needs.
+ */
+public sealed class Stream permits ChannelStream {
+    private final Streams streams;
+    private final Channel channel;
+    private final String account;
+    private final long createdNanos;
+    private final MessageIds ids;
+    private final BudgetCharge charge;
+    private final CopySources origins;
+
+    private StreamConfig config;
+    private StreamContent content;
+    private StreamConsumers consumers = StreamConsumers.noneOf(this);
+
+    /** The sequences that the sweep has yet to examine; 0 if there are none. */
+    private long sweepFirst;
+
+    private long sweepLast;
+
+    /** What the totals of the account contain for this stream. */
+    private StorageQuota.@Nullable Share counted;
+
+    /** Null until it is needed, which is only if channels are exposed. */
+    private @Nullable Subjects subjects;
+
+    private record Subjects(SubjectFilter filter, int wildcards) {}
+
+    Stream(Streams streams, Channel channel, StreamRow stored) {
+        this.streams = streams;
+        this.channel = channel;
+        account = stored.getAccount();
+        createdNanos = stored.getCreatedNanos();
+        config = stored.getConfig();
+        content = new StreamContent(streams.index(), stored.getContent());
+        ids = new MessageIds(streams.index(), streams::newId, stored.getMessageIds());
+        origins = new CopySources(streams, this, config, stored.getOrigins());
+        sweepFirst = stored.getSweepFirst();
+        sweepLast = stored.getSweepLast();
+        charge = channel.budget().newCharge(channel.owner());
+        charge.set(MemoryCost.ofStream(config));
+        count();
+    }
+
+    public StreamRow toRow() {
+        StreamRow.Builder row = StreamRow.newBuilder()
+                .setAccount(account)
+                .setConfig(config)
+                .setCreatedNanos(createdNanos)
+                .setContent(content.toRow())
+                .setMessageIds(ids.toRow())
+                .setSweepFirst(sweepFirst)
+                .setSweepLast(sweepLast);
+        origins.addTo(row);
+        return row.build();
+    }
+
+    public Channel channel() {
+        return channel;
+    }
+
+    public String account() {
+        return account;
+    }
+
+    public StreamConfig config() {
+        return config;
+    }
+
+    /** Whether a message on this subject is for this stream. */
+    public boolean takes(ByteString subject) {
+        return config.getSubjectsCount() > 0 && subjects().filter.matches(subject);
+    }
+
+    int wildcardSubjects() {
+        return subjects().wildcards;
+    }
+
+    private Subjects subjects() {
+        if (subjects == null) {
+            SubjectFilter filter = SubjectFilter.of(config.getSubjectsList());
+            subjects = new Subjects(filter, (int) filter.patterns().stream()
+                    .filter(pattern -> !pattern.isLiteral())
+                    .count());
+        }
+        return subjects;
+    }
+
+    /** Must not be kept: a purge replaces it. */
+    public StreamContent content() {
+        return content;
+    }
+
+    public StreamConsumers consumers() {
+        return consumers;
+    }
+
+    public void attach(StreamConsumers newConsumers) {
+        consumers = newConsumers;
+    }
+
+    public CopySources origins() {
+        return origins;
+    }
+
+    MessageIds ids() {
+        return ids;
+    }
+
+    public StreamInfo info() {
+        StreamContent present = content();
+        StreamState.Builder state = StreamState.newBuilder()
+                .setMessages(present.messages)
+                .setBytes(present.bytes)
+                .setFirstSeq(present.last == 0 ? 0 : present.first)
+                .setFirstTimeNanos(firstTimeNanos())
+                .setLastSeq(present.last)
+                .setLastTimeNanos(channel.lastTimestampNanos())
+                .setNumSubjects(present.subjects)
+                .setNumDeleted(present.holes())
+                .setConsumerCount(consumers.count());
+        StreamInfo.Builder info = StreamInfo.newBuilder()
+                .setConfig(config())
+                .setCreatedNanos(createdNanos)
+                .setState(state);
+        origins.addTo(info);
+        return info.build();
+    }
+
+    long firstTimeNanos() {
+        return content.firstTimeNanos;
+    }
+
+    // Commands
+
+    /** Puts a checked configuration in force, for the stored messages too. */
+    void configure(StreamConfig wanted, EffectCollector out) {
+        long perSubject = wanted.getMaxMsgsPerSubject();
+        boolean isTighter =
+                perSubject > 0 && (config.getMaxMsgsPerSubject() <= 0 || perSubject < config.getMaxMsgsPerSubject());
+        if (isTighter || (wanted.getRetention() == Retention.INTEREST && config.getRetention() != Retention.INTEREST)) {
+            sweepLater(content.first, content.last);
+        }
+        config = wanted;
+        subjects = null;
+        origins.configure();
+        charge.set(MemoryCost.ofStream(config));
+        count();
+        channel.changed();
+        requestTicks(out);
+    }
+
+    /** Tells a leader whether this stream needs ticks. */
+    void requestTicks(EffectCollector out) {
+        if (config.getMaxAgeNanos() > 0) {
+            out.add(new MessagesExpire());
+        }
+    }
+
+    /** When the oldest message expires; {@code Long.MAX_VALUE} for never. */
+    long expiryNanos() {
+        long maxAge = config.getMaxAgeNanos();
+        return maxAge <= 0 || content.messages == 0 || maxAge > Long.MAX_VALUE - content.firstTimeNanos
+                ? Long.MAX_VALUE
+                : content.firstTimeNanos + maxAge;
+    }
+
+    public StreamReply publish(
+            ByteString records, List<PublishConditions> conditions, JetStreamLimits limits, EffectCollector out) {
+        return publish(records, limits, out, publication -> publication.apply(conditions));
+    }
+
+    final StreamReply publish(
+            ByteString records,
+            JetStreamLimits limits,
+            EffectCollector out,
+            Function<StreamAppender, StreamReply> action) {
+        expireIds(out);
+        ContentEditor editor = edit(Cause.LIMITS, out);
+        enforceAge(editor, out);
+        boolean wasEmpty = content.messages == 0;
+        StreamReply reply = action.apply(new StreamAppender(this, editor, room(limits), records, out));
+        enforceTotals(editor);
+        finish(editor, out);
+        if (wasEmpty && expiryNanos() != Long.MAX_VALUE) {
+            out.add(new MessageExpiresAt(expiryNanos()));
+        }
+        return reply;
+    }
+
+    final StorageQuota.Room room(JetStreamLimits limits) {
+        return streams.quota().room(account, Objects.requireNonNull(counted), limits);
+    }
+
+    public StreamReply purge(PurgeProto request, EffectCollector out) {
+        ContentEditor editor = edit(Cause.PURGE, out);
+        StreamReply reply = new StreamPurge(editor, request).apply(channel.id());
+        editor.finish();
+        return reply;
+    }
+
+    /** Returns false if there is no such message. */
+    public boolean tryDelete(long sequence, EffectCollector out) {
+        RunDirectory run = sequence < content.first ? null : content.runFrom(sequence);
+        if (run == null || run.next(sequence) != sequence) {
+            return false;
+        }
+        ContentEditor editor = edit(Cause.DELETE, out);
+        editor.remove(run, sequence);
+        editor.finish();
+        return true;
+    }
+
+    /** Removes the messages in {@code first..last} that the retention policy does not keep, see {@link StreamConsumers#neededOf}. */
+    public void release(long first, long last, EffectCollector out) {
+        release(SequenceRanges.of(first, last), out);
+    }
+
+    /** As {@link #release(long, long, EffectCollector)}, for several ranges in one change. */
+    public void release(SequenceRanges ranges, EffectCollector out) {
+        if (config.getRetention() == Retention.LIMITS) {
+            return;
+        }
+        ContentEditor editor = edit(Cause.RETENTION, out);
+        for (int i = 0; i < ranges.ranges(); i++) {
+            long last = Math.min(ranges.last(i), content.last);
+            long first = Math.max(ranges.first(i), content.first);
+            sweepLater(editor.removeIf(first, last, this::unneededOf), last);
+        }
+        finish(editor, out);
+    }
+
+    private LongPredicate unneededOf(ByteString subject) {
+        if (config.getRetention() == Retention.LIMITS) {
+            return sequence -> false;
+        }
+        WorkBudget work = streams.work(account);
+        work.spend(WorkBudget.ofMatching(subject, filterCount()));
+        LongPredicate isNeeded = neededOf(subject);
+        return sequence -> {
+            work.spend(consumers.count() / WorkBudget.CONSUMERS_PER_MESSAGE);
+            return !isNeeded.test(sequence);
+        };
+    }
+
+    final WorkBudget askingWork() {
+        return streams.askingWork(account);
+    }
+
+    /** With how many filters {@link #neededOf} matches a subject. */
+    final int filterCount() {
+        return consumers.filterCount() + streams.copies().filterCount(this);
+    }
+
+    final LongPredicate neededOf(ByteString subject) {
+        return streams.copies().neededOf(this, subject);
+    }
+
+    /** Removes what is beyond the limits, as far as the work of this entry allows. Returns whether nothing is left. */
+    boolean enforce(EffectCollector out) {
+        expireIds(out);
+        if (isBeyondLimits(out)) {
+            ContentEditor editor = edit(Cause.LIMITS, out);
+            enforceAge(editor, out);
+            sweep(editor);
+            if (sweepLast == 0) { // the sweep may bring the totals below their limits
+                enforceTotals(editor);
+            }
+            editor.finish();
+        }
+        return !isBeyondLimits(out);
+    }
+
+    boolean isBeyondLimits(EffectCollector out) {
+        return sweepLast != 0 || isBeyondTotals() || hasExpiredMessage(out);
+    }
+
+    private boolean isBeyondTotals() {
+        return (config.getMaxMsgs() > 0 && content.messages > config.getMaxMsgs())
+                || (config.getMaxBytes() > 0 && content.bytes > config.getMaxBytes());
+    }
+
+    private boolean hasExpiredMessage(EffectCollector out) {
+        return expiryNanos() <= out.timeNanos();
+    }
+
+    private void enforceAge(ContentEditor editor, EffectCollector out) {
+        while (hasExpiredMessage(out) && editor.work().isLeft()) {
+            editor.removeFirst();
+        }
+    }
+
+    /** Enforces the limits of count and size. */
+    void enforceTotals(ContentEditor editor) {
+        while (isBeyondTotals() && editor.work().isLeft()) {
+            editor.removeFirst();
+        }
+    }
+
+    void expireIds(EffectCollector out) {
+        if (ids.expire(config.getDuplicateWindowNanos(), out.timeNanos())) {
+            count();
+            channel.changed();
+        }
+    }
+
+    void sweepLater(long first, long last) {
+        if (first <= last) {
+            sweepFirst = sweepLast == 0 ? first : Math.min(sweepFirst, first);
+            sweepLast = Math.max(sweepLast, last);
+            channel.changed();
+        }
+    }
+
+    /** The sweep ascends, so it meets the oldest messages of a subject first. */
+    private void sweep(ContentEditor editor) {
+        if (sweepLast == 0) {
+            return;
+        }
+        long messagesMax = config.getMaxMsgsPerSubject() > 0 ? config.getMaxMsgsPerSubject() : Long.MAX_VALUE;
+        sweepFirst = editor.removeIf(sweepFirst, sweepLast, subject -> {
+            SubjectRow row = Objects.requireNonNull(editor.subject(subject));
+            return unneededOf(subject).or(sequence -> sequence < row.keepFrom || row.messages > messagesMax);
+        });
+        if (sweepFirst > sweepLast) {
+            sweepFirst = 0;
+            sweepLast = 0;
+        }
+        channel.changed();
+    }
+
+    private ContentEditor edit(Cause cause, EffectCollector out) {
+        return new ContentEditor(this, streams.work(account), cause, out);
+    }
+
+    private void finish(ContentEditor editor, EffectCollector out) {
+        editor.finish();
+        if (isBeyondLimits(out)) {
+            out.add(new TrimUnfinished());
+        }
+    }
+
+    /** Releases everything that this part of the channel holds. */
+    void delete() {
+        streams.index().drop(content.space);
+        ids.dropAll();
+        streams.quota().replace(account, counted, null);
+        charge.close();
+    }
+
+    // For the editor
+
+    /** @param bytes the size of the messages, as JetStream counts it */
+    void store(RunDirectory run, ByteString records, long bytes, EffectCollector out) {
+        long before = channel.bytes();
+        channel.store(run.length(), run.timestampNanos(), records, out);
+        streams.addOverhead(bytes - (channel.bytes() - before));
+    }
+
+    final void republish(List<MessagesToRepublish.Message> messages) {
+        streams.addEvent(new MessagesToRepublish(account, config, messages));
+    }
+
+    /** Drops all messages at once, and returns the new content. */
+    StreamContent replaceContent() {
+        streams.index().drop(content.space);
+        content = new StreamContent(
+                streams.index(), StreamContent.emptyRow(streams.newId(), content.last, content.version));
+        return content;
+    }
+
+    void onChanged(StreamChange change, EffectCollector out) {
+        channel.messages().keep(content.first, content.bytes);
+        count();
+        consumers.onChanged(change, out);
+        if (!change.stored().isEmpty()) {
+            streams.announceCopies(account, streams.copies().targetsOf(this));
+        }
+        for (Channel view : channel.views()) {
+            out.onMemberChanged(view);
+        }
+    }
+
+    final void count() {
+        StorageQuota.Share share = new StorageQuota.Share(
+                config.getStorage(), content.bytes, Math.max(0, config.getMaxBytes()), ids.bytes());
+        streams.quota().replace(account, counted, share);
+        counted = share;
+    }
+}

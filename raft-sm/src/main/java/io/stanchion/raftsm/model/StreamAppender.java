@@ -1,0 +1,295 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.CopyProto;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PublishConditions.Rollup;
+import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.proto.stream.UnstoredRecords;
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides about each message of a published run, and stores those that pass. The result is as if each message had come alone. The limits of
+ * count and size are only enforced where a later decision could notice, so a bulk run costs little more than stepping over its records.
+ */
+sealed class StreamAppender permits ChannelStreamAppender {
+    // JetStream counts these bytes for a message besides its subject, headers and data.
+    private static final int FILE_OVERHEAD_BYTES = 30;
+    private static final int FILE_HEADERS_OVERHEAD_BYTES = 4;
+    private static final int MEMORY_OVERHEAD_BYTES = 16;
+
+    /** A message pays for the rows that storing it, and removing another one, may need. So limits keep up with any rate. */
+    private static final int WORK_PER_MESSAGE = 4 * WorkBudget.ROW;
+
+    private static final PublishConditions UNCONDITIONAL = PublishConditions.getDefaultInstance();
+
+    private final Stream stream;
+    private final StreamConfig config;
+    private final ContentEditor editor;
+    private final StorageQuota.Room room;
+    private final EffectCollector out;
+    private final ByteString records;
+    private final StreamRecords record;
+    private final Map<ByteString, LongPredicate> needed = new LinkedHashMap<>();
+
+    /** For asking the consumers. It is not taken from the work for the limits. */
+    private final WorkBudget asking;
+
+    private final List<UnstoredRecords.Builder> exceptions = new ArrayList<>();
+
+    private final List<MessagesToRepublish.Message> toRepublish = new ArrayList<>();
+
+    /** Null unless the records come from another stream. */
+    private @Nullable CopyProto copy;
+
+    private boolean isStopped;
+
+    // The present message
+    private ByteString subject = ByteString.EMPTY;
+    private int start;
+    private int size;
+    private long sequence;
+    private long timeNanos;
+
+    StreamAppender(Stream stream, ContentEditor editor, StorageQuota.Room room, ByteString records, EffectCollector out) {
+        this.stream = stream;
+        this.editor = editor;
+        this.room = room;
+        this.records = records;
+        this.out = out;
+        config = stream.config();
+        asking = stream.askingWork();
+        record = new StreamRecords(records);
+    }
+
+    /** As {@link #apply}, but stops at the first message that is refused. A mirror keeps the sequences and times of its origin. */
+    final StreamReply copy(CopyProto step, List<PublishConditions> conditions) {
+        copy = step;
+        return apply(conditions);
+    }
+
+    StreamReply apply(List<PublishConditions> conditions) {
+        long firstSequence = editor.content().last + 1;
+        int next = 0;
+        for (int index = 0; !isStopped && record.next(); index++) {
+            boolean hasConditions =
+                    next < conditions.size() && conditions.get(next).getIndex() == index;
+            if (!record.hasSubject(subject)) {
+                subject = record.subject();
+            }
+            size = sizeOfMessage();
+            CopyProto mirrored = config.hasMirror() ? copy : null;
+            sequence = mirrored == null ? editor.content().last + 1 : mirrored.getSequences(index);
+            timeNanos = mirrored == null ? out.timeNanos() : mirrored.getTimesNanos(index);
+            publish(index, hasConditions ? conditions.get(next++) : UNCONDITIONAL);
+            start = record.end();
+        }
+        if (!toRepublish.isEmpty()) {
+            stream.republish(toRepublish);
+        }
+        StreamReply.Builder reply = StreamReply.newBuilder().setFirstSequence(firstSequence);
+        exceptions.forEach(reply::addExceptions);
+        return reply.build();
+    }
+
+    private int sizeOfMessage() {
+        int content = subject.size() + record.headersBytes() + record.dataBytes();
+        if (config.getStorage() == StreamConfig.Storage.MEMORY) {
+            return MEMORY_OVERHEAD_BYTES + content;
+        }
+        return FILE_OVERHEAD_BYTES + content + (record.headersBytes() > 0 ? FILE_HEADERS_OVERHEAD_BYTES : 0);
+    }
+
+    /** A duplicate is recognized before the expectations are checked, so that a retry is safe. */
+    private void publish(int index, PublishConditions conditions) {
+        editor.work().grant(WORK_PER_MESSAGE);
+        ByteString id = MessageIds.normalize(conditions.getMessageId());
+        ApiError error = checkMessage(conditions);
+        long duplicateOf = error != null || id.isEmpty()
+                ? 0
+                : stream.ids().find(id, config.getDuplicateWindowNanos(), out.timeNanos());
+        if (error == null && duplicateOf == 0) {
+            error = checkAndStore(conditions, id);
+        }
+        if (error != null || duplicateOf != 0) {
+            addException(index, duplicateOf, error);
+            isStopped = error != null && copy != null;
+        }
+    }
+
+    private @Nullable ApiError checkMessage(PublishConditions conditions) {
+        if (config.getMaxMsgSize() > 0 && record.headersBytes() + record.dataBytes() > config.getMaxMsgSize()) {
+            return JetStreamError.MESSAGE_TOO_LARGE.toProto();
+        }
+        return conditions.getWrongStream() ? JetStreamError.WRONG_STREAM.toProto() : null;
+    }
+
+    private @Nullable ApiError checkAndStore(PublishConditions conditions, ByteString id) {
+        Rollup rollup = conditions.getRollup();
+        if (config.getMaxMsgsPerSubject() > 0 || rollup != Rollup.NONE || conditions.hasExpectedLastSubjectSequence()) {
+            stream.enforceTotals(editor);
+        }
+        ApiError error = checkExpectations(conditions);
+        if (error == null && rollup != Rollup.NONE && (!config.getAllowRollup() || config.getDenyPurge())) {
+            error = JetStreamError.ROLLUP_NOT_PERMITTED.toProto();
+        }
+        boolean isNeeded = isNeeded();
+        if (error == null) {
+            error = checkRoom(id, isNeeded);
+        }
+        if (error == null && isNeeded && config.getDiscard() == StreamConfig.Discard.NEW) {
+            error = checkDiscardNew(rollup);
+        }
+        if (error == null) {
+            store(isNeeded ? rollup : Rollup.NONE, isNeeded);
+            stream.ids().onStored(id, editor.content().last, config.getDuplicateWindowNanos(), out.timeNanos());
+        }
+        return error;
+    }
+
+    private @Nullable ApiError checkExpectations(PublishConditions conditions) {
+        long last = editor.content().last;
+        if (conditions.hasExpectedLastSequence() && conditions.getExpectedLastSequence() != last) {
+            return JetStreamError.WRONG_LAST_SEQUENCE.with(last);
+        }
+        if (conditions.hasExpectedLastSubjectSequence()) {
+            long actual = lastOfSubject(conditions.getExpectedSubject());
+            if (actual == WorkBudget.UNFINISHED) {
+                return JetStreamError.STORE_FAILED.with(
+                        "too many subjects to search for the expected last sequence, use a narrower subject");
+            } else if (actual != conditions.getExpectedLastSubjectSequence()) {
+                return JetStreamError.WRONG_LAST_SEQUENCE.with(actual);
+            }
+        }
+        ByteString expectedId = conditions.getExpectedLastMessageId();
+        return expectedId.isEmpty() || stream.ids().isLast(MessageIds.normalize(expectedId))
+                ? null
+                : JetStreamError.WRONG_LAST_MESSAGE_ID.with(stream.ids().describeLast());
+    }
+
+    long lastOfSubject(String pattern) {
+        if (!pattern.isEmpty()) {
+            return editor.content().lastOf(SubjectFilter.of(pattern), editor.work());
+        }
+        SubjectRow row = editor.subject(subject);
+        return row == null ? 0 : row.last;
+    }
+
+    /** When asking the consumers has taken too long, a message counts as needed, and the sweep decides about it. */
+    private boolean isNeeded() {
+        if (config.getRetention() != StreamConfig.Retention.INTEREST || !asking.isLeft()) {
+            return true;
+        }
+        asking.spend(stream.consumers().count() / WorkBudget.CONSUMERS_PER_MESSAGE);
+        return needed.computeIfAbsent(subject, this::askConsumers).test(sequence);
+    }
+
+    private LongPredicate askConsumers(ByteString about) {
+        asking.spend(WorkBudget.ofMatching(about, stream.filterCount()));
+        return stream.neededOf(about);
+    }
+
+    private @Nullable ApiError checkRoom(ByteString id, boolean isNeeded) {
+        if (!id.isEmpty() && room.idBytes() <= 0) {
+            if (exceptions.isEmpty()) {
+                out.add(new TrimUnfinished()); // a tick drops the expired IDs of the other streams
+            }
+            return room.error();
+        }
+        if (isNeeded && isBeyondRoom()) {
+            stream.enforceTotals(editor);
+            return isBeyondRoom() ? room.error() : null;
+        }
+        return null;
+    }
+
+    private boolean isBeyondRoom() {
+        return editor.content().bytes + size > room.bytes();
+    }
+
+    /** A message that replaces the oldest one of its subject may use the room of that one. */
+    private @Nullable ApiError checkDiscardNew(Rollup rollup) {
+        StreamContent content = editor.content();
+        SubjectRow row = config.getMaxMsgsPerSubject() > 0 ? editor.subject(subject) : null;
+        long freedBytes = 0;
+        if (row != null && row.messages >= config.getMaxMsgsPerSubject()) {
+            if (config.getDiscardNewPerSubject() && rollup == Rollup.NONE) {
+                return JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED.toProto();
+            }
+            RunDirectory run = editor.oldestRunOf(row);
+            freedBytes = run.sizeAt(run.firstOf(row.subject));
+        } else if (config.getMaxMsgs() > 0 && content.messages >= config.getMaxMsgs()) {
+            return JetStreamError.MAX_MESSAGES_EXCEEDED.toProto();
+        }
+        return config.getMaxBytes() > 0 && content.bytes - freedBytes + size > config.getMaxBytes()
+                ? JetStreamError.MAX_BYTES_EXCEEDED.toProto()
+                : null;
+    }
+
+    /** A message that no consumer needs takes a sequence like any other, and is removed at once. */
+    void store(Rollup rollup, boolean isNeeded) {
+        if (isNeeded && config.hasRepublish()) {
+            toRepublish.add(new MessagesToRepublish.Message(
+                    sequence, timeNanos, lastOfSubject(""), records.substring(start, record.end())));
+        }
+        if (rollup == Rollup.ALL) {
+            editor.clear();
+        }
+        editor.continueAt(sequence, timeNanos);
+        SubjectRow row = editor.append(subject, editor.subject(subject), size, records, start, record.end());
+        subject = row.subject; // the next message is likely to have it too, and the same object is found fastest
+        if (!asking.isLeft() && config.getRetention() == StreamConfig.Retention.INTEREST) {
+            stream.sweepLater(row.last, row.last);
+        }
+
+        if (!isNeeded) {
+            editor.removeNewest();
+        } else if (rollup == Rollup.SUBJECT) {
+            limitSubject(row, 1);
+        } else if (config.getMaxMsgsPerSubject() > 0) {
+            limitSubject(row, config.getMaxMsgsPerSubject());
+        }
+    }
+
+    /** The present message with its length. */
+    final ByteString presentRecord() {
+        return records.substring(start, record.end());
+    }
+
+    private void limitSubject(SubjectRow row, long messagesMax) {
+        while (row.messages > messagesMax && editor.work().isLeft()) {
+            editor.tryRemoveOldest(row, row.last);
+        }
+        if (row.messages > messagesMax) {
+            row.keepFrom = messagesMax == 1 ? row.last : row.keepFrom;
+            stream.sweepLater(editor.oldestRunOf(row).first(), row.last);
+        }
+    }
+
+    private void addException(int index, long duplicateOf, @Nullable ApiError error) {
+        ApiError reason = error == null ? ApiError.getDefaultInstance() : error;
+        UnstoredRecords.Builder last = exceptions.isEmpty() ? null : exceptions.get(exceptions.size() - 1);
+        if (last != null
+                && last.getIndex() + last.getCount() == index
+                && last.getDuplicateOf() == duplicateOf
+                && last.getError().equals(reason)) {
+            last.setCount(last.getCount() + 1);
+            return;
+        }
+        UnstoredRecords.Builder added =
+                UnstoredRecords.newBuilder().setIndex(index).setCount(1).setDuplicateOf(duplicateOf);
+        exceptions.add(error == null ? added : added.setError(error));
+    }
+}

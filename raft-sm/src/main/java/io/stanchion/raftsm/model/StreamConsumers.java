@@ -1,0 +1,60 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.raftsm.delivery.state.StreamChange;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** What a stream needs from its consumers. Owned by the apply thread. */
+public interface StreamConsumers {
+    /** A stream that has never had a consumer. */
+    static StreamConsumers noneOf(Stream stream) {
+        return new StreamConsumers() {
+            @Override
+            public LongPredicate neededOf(ByteString subject) {
+                return sequence -> stream.config().getRetention() != StreamConfig.Retention.INTEREST;
+            }
+
+            @Override
+            public int count() {
+                return 0;
+            }
+
+            @Override
+            public int filterCount() {
+                return 0;
+            }
+
+            @Override
+            public @Nullable ApiError checkUpdate(StreamConfig wanted) {
+                return null;
+            }
+
+            @Override
+            public void onChanged(StreamChange change, EffectCollector out) {}
+
+            @Override
+            public void onDeleted(EffectCollector out) {}
+        };
+    }
+
+    /** Which messages of a subject the retention policy keeps. Never asked if the policy is {@code LIMITS}. */
+    LongPredicate neededOf(ByteString subject);
+
+    int count();
+
+    /** The filters of all consumers. One without a filter counts once. */
+    int filterCount();
+
+    /** Returns why the consumers do not allow this configuration, or null if they do. */
+    @Nullable
+    ApiError checkUpdate(StreamConfig wanted);
+
+    /** Must not change the messages of the stream. */
+    void onChanged(StreamChange change, EffectCollector out);
+
+    /** The stream is about to be deleted. */
+    void onDeleted(EffectCollector out);
+}

@@ -1,0 +1,415 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.PatternSet;
+import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.jetstream.AccountUsage;
+import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.StreamConfig.Retention;
+import io.stanchion.proto.record.ChannelRecord;
+import io.stanchion.proto.stream.StreamRow;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.effect.Effect.MessageExpiresAt;
+import io.stanchion.raftsm.effect.Effect.TrimUnfinished;
+import io.stanchion.raftsm.model.ReplicaEvent.CopiesDue;
+import io.stanchion.raftsm.model.ReplicaEvent.StreamChanged;
+import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import io.stanchion.raftsm.model.row.ChangeLog;
+import io.stanchion.raftsm.model.row.RunIndex;
+import io.stanchion.raftsm.model.row.StoreTotals;
+import io.stanchion.raftsm.model.version.FeatureLevel;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The streams of all accounts. They have a namespace of their own, and the limits of NATS Streaming's channels do not apply to them. Owned by the
+ * apply thread.
+ */
+public final class Streams {
+    /** The greatest first sequence. Leaves room for more messages than a stream can ever get. */
+    private static final long FIRST_SEQUENCE_MAX = 1L << 62;
+
+    /** Spreads the bits of a time, whose lowest digits may always be the same. */
+    private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;
+
+    /** Covers a stream with a dozen wildcards, so that any number of such streams never makes a search fail. */
+    private static final int FREE_SEARCH_WORK = 16;
+
+    /** Further accounts wait for the next tick, which follows at once. */
+    private static final int TICK_ACCOUNTS_MAX = 16;
+
+    private final ChangeLog changeLog;
+    private final RunIndex runs;
+    private final LongSupplier ids;
+    private final IntSupplier featureLevel;
+    private final TreeMap<Long, Stream> byId = new TreeMap<>();
+    private final TreeMap<Name, Stream> byName = new TreeMap<>();
+    private final StorageQuota quota = new StorageQuota();
+    private final CopyGraph copies = new CopyGraph(this);
+    private final StoreTotals totals = new StoreTotals();
+    private List<ReplicaEvent> events = List.of();
+
+    /** By account, for the present entry. */
+    private Map<String, WorkBudget> work = new TreeMap<>();
+
+    private final Map<String, WorkBudget> askingWork = new TreeMap<>();
+    private long overheadBytes;
+
+    private record Name(String account, String name) implements Comparable<Name> {
+        @Override
+        public int compareTo(Name other) {
+            int order = account.compareTo(other.account);
+            return order != 0 ? order : name.compareTo(other.name);
+        }
+    }
+
+    /** @param ids gives IDs that no channel has had */
+    public Streams(ChangeLog changeLog, RunIndex runs, LongSupplier ids, IntSupplier featureLevel) {
+        this.changeLog = changeLog;
+        this.runs = runs;
+        this.ids = ids;
+        this.featureLevel = featureLevel;
+    }
+
+    public @Nullable Stream get(String account, String name) {
+        return byName.get(new Name(account, name));
+    }
+
+    public @Nullable Stream byId(long channelId) {
+        return byId.get(channelId);
+    }
+
+    /** The oldest first. */
+    public Collection<Stream> all() {
+        return byId.values();
+    }
+
+    /** The channels of the streams, except for those of NATS Streaming. */
+    public List<Channel> ownChannels() {
+        return byId.values().stream()
+                .map(Stream::channel)
+                .filter(Channel::isOfJetStream)
+                .toList();
+    }
+
+    /** The streams of an account, ordered by name. */
+    public Collection<Stream> of(String account) {
+        return byName.subMap(new Name(account, ""), new Name(account + '\0', ""))
+                .values();
+    }
+
+    public AccountUsage usage(String account) {
+        int consumers = 0;
+        for (Stream stream : of(account)) {
+            consumers += stream.consumers().count();
+        }
+        return quota.usage(account).setConsumers(consumers).build();
+    }
+
+    /** The size of the messages of all streams. */
+    public long bytes() {
+        return totals.bytes();
+    }
+
+    /**
+     * How much more {@link #bytes} has counted for the messages that were appended since the restore than their records take. The store needs
+     * it to tell how much was deleted. Not replicated.
+     */
+    public long overheadBytes() {
+        return overheadBytes;
+    }
+
+    void addOverhead(long bytes) {
+        overheadBytes += bytes;
+    }
+
+    /** What the present entry may still do for an account. */
+    WorkBudget work(String account) {
+        return shareOf(account, work);
+    }
+
+    /** How much the publishes of an account in the present entry may still match their subjects with filters. */
+    WorkBudget askingWork(String account) {
+        return shareOf(account, askingWork);
+    }
+
+    private WorkBudget shareOf(String account, Map<String, WorkBudget> shares) {
+        return hasWorkShares()
+                ? shares.computeIfAbsent(account, first -> WorkBudget.ofShare(1))
+                : shares.computeIfAbsent("", all -> WorkBudget.ofEntry());
+    }
+
+    boolean hasWorkShares() {
+        return featureLevel.getAsInt() >= FeatureLevel.WORK_SHARES;
+    }
+
+    public void beginEntry() {
+        askingWork.clear();
+        work.clear();
+    }
+
+    /** Pays for asking each stream of an account whether it {@link Stream#takes} a subject. Returns false if the present entry has asked too much. */
+    public boolean trySpendOnSearch(String account, ByteString subject) {
+        if (!hasWorkShares()) {
+            return true;
+        }
+        WorkBudget asking = askingWork(account);
+        long cost = 0;
+        for (Stream stream : of(account)) {
+            cost += Math.max(0, WorkBudget.ofMatching(subject, stream.wildcardSubjects()) - FREE_SEARCH_WORK);
+        }
+        boolean isAllowed = cost == 0 || asking.isLeft();
+        asking.spend(cost);
+        return isAllowed;
+    }
+
+    /** Adds a channel whose row has a stream. */
+    public void restore(long id, ChannelRecord stored) {
+        BudgetOwner creator = BudgetOwner.of(stored.getName(), stored.getUser(), stored.getSource());
+        Channel channel = new Channel(changeLog, runs, totals, id, stored.getName(), creator, stored.getIncarnation());
+        channel.restore(stored);
+        add(channel, stored.getStream());
+    }
+
+    /** Adds the stream of a channel from its row. */
+    public Stream add(Channel channel, StreamRow row) {
+        Stream stream = row.getConfig().getChannel().isEmpty()
+                ? new Stream(this, channel, row)
+                : new ChannelStream(this, channel, row);
+        channel.attach(stream);
+        copies.add(stream);
+        byId.put(channel.id(), stream);
+        byName.put(new Name(row.getAccount(), row.getConfig().getName()), stream);
+        return stream;
+    }
+
+    /**
+     * Returns why a stream cannot have this configuration, or null if it can.
+     *
+     * @param stream null for a new one
+     */
+    public @Nullable ApiError check(
+            String account, @Nullable Stream stream, StreamConfig wanted, JetStreamLimits limits) {
+        ApiError error = stream == null ? checkFirstSequence(wanted) : checkUpdate(stream.config(), wanted);
+        if (error == null) {
+            error = checkOverlap(account, stream, wanted);
+        }
+        if (error == null) {
+            error = copies.check(account, wanted);
+        }
+        if (error == null && !(stream instanceof ChannelStream)) {
+            error = quota.check(account, stream == null ? null : stream.config(), wanted, limits);
+        }
+        return error != null || stream == null ? error : stream.consumers().checkUpdate(wanted);
+    }
+
+    private static @Nullable ApiError checkFirstSequence(StreamConfig wanted) {
+        return Long.compareUnsigned(wanted.getFirstSeq(), FIRST_SEQUENCE_MAX) > 0
+                ? JetStreamError.INVALID_CONFIG.with("first sequence can not be above " + FIRST_SEQUENCE_MAX)
+                : null;
+    }
+
+    private static @Nullable ApiError checkUpdate(StreamConfig present, StreamConfig wanted) {
+        if (present.getStorage() != wanted.getStorage()) {
+            return JetStreamError.STORAGE_NOT_UPDATABLE.toProto();
+        } else if ((present.getRetention() == Retention.WORKQUEUE) != (wanted.getRetention() == Retention.WORKQUEUE)) {
+            return JetStreamError.RETENTION_NOT_UPDATABLE.toProto();
+        } else if (wanted.hasMirror() && !wanted.getMirror().equals(present.getMirror())) {
+            return JetStreamError.MIRROR_NOT_UPDATABLE.toProto();
+        } else if (present.getSealed() && !wanted.getSealed()) {
+            return JetStreamError.CANNOT_UNSEAL.toProto();
+        } else if (present.getDenyDelete() && !wanted.getDenyDelete()) {
+            return JetStreamError.CANNOT_CANCEL_DENY_DELETE.toProto();
+        }
+        return present.getDenyPurge() && !wanted.getDenyPurge()
+                ? JetStreamError.CANNOT_CANCEL_DENY_PURGE.toProto()
+                : null;
+    }
+
+    private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, StreamConfig wanted) {
+        PatternSet subjects = PatternSet.of(wanted.getSubjectsList());
+        for (Stream other : of(account)) {
+            if (other != stream && subjects.overlapsAny(other.config().getSubjectsList())) {
+                return JetStreamError.SUBJECTS_OVERLAP.toProto();
+            } else if (subjects.isExhausted()) {
+                return JetStreamError.INVALID_CONFIG.with(
+                        "too many subjects to compare in the streams of this account, use fewer");
+            }
+        }
+        return null;
+    }
+
+    /** The name of a stream's channel. As for any channel, it tells which account is charged. */
+    public static String channelName(String account, String name) {
+        return new QualifiedName(account, name).toString();
+    }
+
+    /** Creates a stream whose configuration has passed {@link #check}. */
+    public Stream create(String account, StreamConfig config, BudgetOwner creator, long logIndex, EffectCollector out) {
+        String name = channelName(account, config.getName());
+        Channel channel = new Channel(changeLog, runs, totals, newId(), name, creator, logIndex);
+        channel.beginAt(Math.max(1, config.getFirstSeq()));
+        StreamRow row = StreamRow.newBuilder()
+                .setAccount(account)
+                .setConfig(config)
+                .setCreatedNanos(out.timeNanos())
+                .setContent(StreamContent.emptyRow(newId(), channel.last(), 0))
+                .build();
+        Stream stream = add(channel, row);
+        stream.requestTicks(out);
+        announce(stream, config);
+        return stream;
+    }
+
+    /** Makes a channel of NATS Streaming a stream. No other stream may have its name or its subject. */
+    public Stream expose(String account, Channel channel, StreamConfig config, EffectCollector out) {
+        StreamRow row = StreamRow.newBuilder()
+                .setAccount(account)
+                .setConfig(config)
+                .setCreatedNanos(out.timeNanos())
+                .setContent(StreamContent.emptyRow(newId(), channel.last(), 0).toBuilder()
+                        .setFirst(channel.first()))
+                .build();
+        Stream stream = add(channel, row);
+        channel.changed();
+        announce(stream, config);
+        return stream;
+    }
+
+    /** Gives a stream a configuration that has passed {@link #check}. */
+    public void update(Stream stream, StreamConfig config, EffectCollector out) {
+        boolean hadOrigins = !stream.origins().all().isEmpty();
+        copies.remove(stream);
+        stream.configure(config, out);
+        copies.add(stream);
+        if (!stream.enforce(out) || hadOrigins) {
+            out.add(new TrimUnfinished());
+        }
+        announce(stream, config);
+    }
+
+    /** Removes the stream part of a channel that is being deleted, or is not exposed any more. */
+    public void remove(Stream stream) {
+        copies.remove(stream);
+        stream.delete();
+        byId.remove(stream.channel().id());
+        byName.remove(new Name(stream.account(), stream.config().getName()));
+        announce(stream, null);
+    }
+
+    /** Removes the messages beyond the limits of all streams, or asks for another tick. Returns whether nothing is left. */
+    public boolean enforceLimits(EffectCollector out) {
+        if (!enforceInTurns(out)) {
+            out.add(new TrimUnfinished());
+            return false;
+        }
+        long expiryNanos = Long.MAX_VALUE;
+        for (Stream stream : byId.values()) {
+            expiryNanos = Math.min(expiryNanos, stream.expiryNanos());
+        }
+        if (expiryNanos != Long.MAX_VALUE) {
+            out.add(new MessageExpiresAt(expiryNanos));
+        }
+        return true;
+    }
+
+    /** Begins with another stream each time, and divides its own work among the accounts. So no busy stream or command can starve the other streams. */
+    private boolean enforceInTurns(EffectCollector out) {
+        List<Stream> beyond = new ArrayList<>();
+        for (Stream stream : byId.values()) {
+            stream.expireIds(out);
+            if (stream.isBeyondLimits(out)) {
+                beyond.add(stream);
+            }
+        }
+        Collections.rotate(beyond, (int) ((out.timeNanos() * HASH_FACTOR) >>> Integer.SIZE));
+        if (!hasWorkShares()) {
+            work.clear();
+            return beyond.stream().allMatch(stream -> stream.enforce(out));
+        }
+        Map<String, WorkBudget> ofCommands = work;
+        List<String> accounts = beyond.stream()
+                .map(Stream::account)
+                .distinct()
+                .limit(TICK_ACCOUNTS_MAX)
+                .toList();
+        work = new TreeMap<>();
+        accounts.forEach(account -> work.put(account, WorkBudget.ofShare(accounts.size())));
+        boolean isFinished = true;
+        for (Stream stream : beyond) {
+            isFinished &= work.containsKey(stream.account()) && stream.enforce(out);
+        }
+        work = ofCommands;
+        return isFinished;
+    }
+
+    /** Tells a new leader which ticks the streams need. */
+    public void beginTerm(EffectCollector out) {
+        for (Stream stream : byId.values()) {
+            stream.channel().markAllDeliverable();
+            stream.requestTicks(out);
+            if (stream.isBeyondLimits(out)) {
+                out.add(new TrimUnfinished());
+            }
+        }
+    }
+
+    private void announce(Stream stream, @Nullable StreamConfig config) {
+        addEvent(new StreamChanged(
+                stream.account(), stream.config().getName(), stream.channel().id(), config));
+        if (config != null) {
+            announceCopies(stream.account(), copies.targetsOf(stream));
+            announceCopies(
+                    stream.account(),
+                    stream.origins().all().isEmpty()
+                            ? List.of()
+                            : List.of(stream.channel().id()));
+        }
+    }
+
+    void announceCopies(String account, List<Long> targets) {
+        if (!targets.isEmpty()) {
+            addEvent(new CopiesDue(account, targets));
+        }
+    }
+
+    void addEvent(ReplicaEvent event) {
+        if (events.isEmpty()) {
+            events = new ArrayList<>(2);
+        }
+        events.add(event);
+    }
+
+    /** Removes and returns the events since the last call, in order. */
+    public List<ReplicaEvent> drainEvents() {
+        List<ReplicaEvent> drained = events;
+        events = List.of();
+        return drained;
+    }
+
+    Index index() {
+        return changeLog.index();
+    }
+
+    CopyGraph copies() {
+        return copies;
+    }
+
+    StorageQuota quota() {
+        return quota;
+    }
+
+    long newId() {
+        return ids.getAsLong();
+    }
+}

@@ -1,0 +1,88 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.raftsm.model.row.Index;
+import io.stanchion.raftsm.model.row.IndexKey;
+import io.stanchion.raftsm.model.row.IndexRow;
+import io.stanchion.raftsm.model.row.IndexSpace;
+import io.stanchion.raftsm.model.row.IndexRowReader;
+import io.stanchion.raftsm.model.row.IndexRowWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A subject with stored messages. The row is deleted with the last of them. */
+final class SubjectRow extends IndexRow {
+    private static final char KIND = 's';
+
+    /** The tokens of a subject beyond this number do not narrow a scan. With encryption, each costs a hash. */
+    private static final int PREFIX_TOKENS_MAX = 6;
+
+    final ByteString subject;
+
+    /** Stands for the subject in the keys of its {@link Postings}: the sequence of the message that has created this row. */
+    final long id;
+
+    long messages;
+    long last;
+
+    /** An unfinished roll-up removes the messages below this sequence. */
+    long keepFrom;
+
+    /** The newest postings; never empty. */
+    long[] runs = {};
+
+    /** The bound of the oldest page of postings; 0 if {@link #runs} has all of them. */
+    long firstPage;
+
+    SubjectRow(IndexSpace space, IndexKey key, ByteString subject, long id) {
+        super(space, key);
+        this.subject = subject;
+        this.id = id;
+    }
+
+    SubjectRow(IndexSpace space, IndexKey key, IndexRowReader value) {
+        this(space, key, value.name(), value.number());
+        messages = value.number();
+        last = value.number();
+        keepFrom = value.number();
+        firstPage = value.number();
+        runs = value.ascending();
+    }
+
+    static IndexKey key(Index index, IndexSpace space, ByteString subject) {
+        List<ByteString> parts = new ArrayList<>();
+        int end = addTokens(index, subject, parts);
+        parts.add(index.keyOf(subject, end, subject.size()));
+        return IndexKey.of(space, KIND, ByteString.copyFrom(parts));
+    }
+
+    /** How the keys of all subjects with this prefix begin. The prefix consists of whole tokens, each with its dot. */
+    static IndexKey prefixKey(Index index, IndexSpace space, ByteString prefix) {
+        List<ByteString> parts = new ArrayList<>();
+        addTokens(index, prefix, parts);
+        return IndexKey.of(space, KIND, ByteString.copyFrom(parts));
+    }
+
+    /** Adds a part for each token that ends with a dot, and returns where the rest begins. */
+    private static int addTokens(Index index, ByteString name, List<ByteString> parts) {
+        int start = 0;
+        for (int i = 0; i < name.size() && parts.size() < PREFIX_TOKENS_MAX; i++) {
+            if (name.byteAt(i) == '.') {
+                parts.add(index.keyOf(name, start, i + 1));
+                start = i + 1;
+            }
+        }
+        return start;
+    }
+
+    @Override
+    protected void encode(IndexRowWriter value) {
+        value.name(subject).number(id).number(messages).number(last).number(keepFrom);
+        value.number(firstPage).ascending(runs);
+    }
+
+    @Override
+    protected int heapBytes() {
+        return 112 + subject.size() + Long.BYTES * runs.length;
+    }
+}

@@ -1,0 +1,116 @@
+package io.stanchion.raftsm.model;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Limits how much one entry, or one step of a reader, does in the index, so that neither blocks apply for long. It counts rows and messages,
+ * never cache misses or time, so all replicas stop at the same point.
+ */
+public final class WorkBudget {
+    /** The result of a query that has run out of work. */
+    public static final long UNFINISHED = -1;
+
+    // The costs are relative to looking at one message in memory.
+    static final int MESSAGE = 1;
+    static final int SCANNED_ROW = 8;
+    static final int ROW = 64;
+
+    /** Asking this many consumers about a message costs as much as looking at it. So does matching this many bytes with a filter. */
+    static final int CONSUMERS_PER_MESSAGE = 16;
+
+    private static final int MATCHED_BYTES_PER_MESSAGE = 32;
+
+    /** Each filter costs this many bytes besides those of the subject. */
+    private static final int FILTER_BYTES = 16;
+
+    /** Reading a subject from the index, or rewriting a run, costs as much as looking at a message for this many bytes. */
+    private static final int STORED_BYTES_PER_MESSAGE = 64;
+
+    private static final long ENTRY_ROWS = 2_000;
+    private static final long STEP_ROWS = 128;
+    private static final int STEP_COMPARISONS = 8;
+
+    private final boolean isShare;
+    private boolean hasRunOut;
+    private long left;
+    private BooleanSupplier isInterrupted = () -> false;
+
+    private WorkBudget(long left) {
+        this(left, false);
+    }
+
+    private WorkBudget(long left, boolean isShare) {
+        this.isShare = isShare;
+        this.left = left;
+    }
+
+    /** For all commands of an entry together, while the cluster has no feature level for shares. */
+    static WorkBudget ofEntry() {
+        return new WorkBudget(ENTRY_ROWS * ROW);
+    }
+
+    /** For the commands of one account in an entry, or for a part of a tick. Apply decides by these costs, so changing them needs a new feature level. */
+    static WorkBudget ofShare(int parts) {
+        return new WorkBudget(ENTRY_ROWS * ROW / parts, true);
+    }
+
+    /** For a reader that blocks apply. */
+    public static WorkBudget step() {
+        return new WorkBudget(STEP_ROWS * ROW);
+    }
+
+    /** As {@link #step()}, with fewer rows if each subject must be compared with many patterns. */
+    static WorkBudget step(SubjectFilter filter) {
+        return new WorkBudget(STEP_ROWS * ROW / (1 + filter.comparisons() / STEP_COMPARISONS));
+    }
+
+    /** For a reader with a read view. */
+    public static WorkBudget unlimited() {
+        return new WorkBudget(Long.MAX_VALUE);
+    }
+
+    /** For a reader with a read view, on a thread that others wait for. Its query throws a {@link CancellationException} when the condition holds. */
+    public static WorkBudget until(BooleanSupplier isInterrupted) {
+        WorkBudget work = unlimited();
+        work.isInterrupted = isInterrupted;
+        return work;
+    }
+
+    /** See {@link #until}. */
+    public void checkInterrupted() {
+        if (isInterrupted.getAsBoolean()) {
+            throw new CancellationException();
+        }
+    }
+
+    /** The cost of matching a subject with this many filters. */
+    static long ofMatching(ByteString subject, int filters) {
+        return (long) filters * (FILTER_BYTES + subject.size()) / MATCHED_BYTES_PER_MESSAGE;
+    }
+
+    boolean isLeft() {
+        return left > 0;
+    }
+
+    void spend(long cost) {
+        left -= cost;
+        hasRunOut |= left <= 0;
+    }
+
+    void spendOnStored(long bytes) {
+        spend(isShare ? bytes / STORED_BYTES_PER_MESSAGE : 0);
+    }
+
+    /** Whether a share was used up in this entry. What was granted since then pays for single rows, and not for a whole page or run. */
+    boolean isShareUsedUp() {
+        return isShare && hasRunOut;
+    }
+
+    /** Allows more work, also if earlier commands have spent more than there was. */
+    void grant(long more) {
+        left = Math.max(0, left) + more;
+    }
+}

@@ -1,0 +1,369 @@
+package io.stanchion.raftsm.store;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.StreamRecords;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.jetstream.AccountUsage;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.jetstream.StreamInfo;
+import io.stanchion.proto.jetstream.StreamState;
+import io.stanchion.proto.jetstream.SubjectCount;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.CopyStep;
+import io.stanchion.raftsm.model.FilterMatches;
+import io.stanchion.raftsm.model.Stream;
+import io.stanchion.raftsm.model.StreamContent;
+import io.stanchion.raftsm.model.WorkBudget;
+import io.stanchion.raftsm.model.view.Listing;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the streams of one open database, with everything that it has applied. Thread-safe; any call may wait for the disk.
+ *
+ * <p>A short query runs between two entries. A query whose cost depends on the size of a stream runs on a read view, while apply continues.
+ * Payloads are always read while apply continues.
+ */
+public final class StreamReader {
+    /** The subjects in one page of {@link #details}, and the listed holes. */
+    private static final int DETAILS_MAX = 100_000;
+
+    private static final int SUBJECT_BYTES_MAX = 8 << 20;
+    private static final int RANGE_MESSAGES = 1 << 20;
+
+    private final MachineState state;
+    private final Lock changing;
+    private final IndexTable table;
+    private final MessageReader messages;
+    private final BooleanSupplier isInterrupted;
+
+    /** @param total the subjects that match the filter, on all pages */
+    public record Details(StreamInfo info, long total) {}
+
+    /** @param changing held while the state changes, and until the messages of an entry can be read */
+    public StreamReader(MachineState state, Lock changing, IndexTable table, MessageReader messages) {
+        this(state, changing, table, messages, () -> false);
+    }
+
+    private StreamReader(
+            MachineState state,
+            Lock changing,
+            IndexTable table,
+            MessageReader messages,
+            BooleanSupplier isInterrupted) {
+        this.state = state;
+        this.changing = changing;
+        this.table = table;
+        this.messages = messages;
+        this.isInterrupted = isInterrupted;
+    }
+
+    /** A reader whose lists, details and searches for a message are {@link WorkBudget#until interrupted} by this condition. */
+    public StreamReader until(BooleanSupplier condition) {
+        return new StreamReader(state, changing, table, messages, condition);
+    }
+
+    /** The streams of all accounts. */
+    public List<StreamEntry> all() {
+        return locked(
+                () -> state.streams().all().stream().map(StreamReader::entryOf).toList());
+    }
+
+    public @Nullable StreamEntry find(String account, String name) {
+        return query(() -> state.streams().get(account, name), StreamReader::entryOf);
+    }
+
+    private static StreamEntry entryOf(Stream stream) {
+        return new StreamEntry(stream.account(), stream.channel().id(), stream.config());
+    }
+
+    public AccountUsage usage(String account) {
+        return locked(() -> state.streams().usage(account));
+    }
+
+    public @Nullable StreamInfo info(String account, String name) {
+        return query(() -> state.streams().get(account, name), Stream::info);
+    }
+
+    /**
+     * One page of the streams of an account, ordered by name.
+     *
+     * @param subject only streams with a subject that overlaps this pattern; empty for all
+     */
+    public Listing<StreamInfo> list(String account, String subject, int offset, int limit) {
+        List<StreamInfo> found = locked(() ->
+                        state.streams().of(account).stream().map(Stream::info).toList())
+                .stream()
+                .filter(info -> subject.isEmpty() || hasOverlap(info, subject))
+                .toList();
+        return new Listing<>(
+                found.stream()
+                        .skip(Math.max(0, offset))
+                        .limit(Math.max(0, limit))
+                        .toList(),
+                found.size());
+    }
+
+    private boolean hasOverlap(StreamInfo info, String pattern) {
+        WorkBudget.until(isInterrupted).checkInterrupted();
+        return info.getConfig().getSubjectsList().stream().anyMatch(own -> SubjectFilter.overlap(own, pattern));
+    }
+
+    /**
+     * As {@link #info}, with details that are read from the index.
+     *
+     * @param withDeleted whether to list the first holes
+     * @param subjectsFilter lists one page of the subjects that match; empty for none
+     */
+    public @Nullable Details details(
+            String account, String name, boolean withDeleted, String subjectsFilter, int offset) {
+        if (!withDeleted && subjectsFilter.isEmpty()) {
+            return query(() -> state.streams().get(account, name), stream -> new Details(stream.info(), 0));
+        }
+        return onReadView(() -> state.streams().get(account, name), (info, content) -> {
+            StreamState.Builder details = info.getState().toBuilder();
+            WorkBudget work = WorkBudget.until(isInterrupted);
+            if (withDeleted) {
+                addHoles(content, work, details);
+            }
+            SubjectPage page = new SubjectPage(offset);
+            if (!subjectsFilter.isEmpty()) {
+                content.forEachSubject(SubjectFilter.of(subjectsFilter), work, page::add);
+            }
+            page.subjects.sort(Comparator.comparing(SubjectCount::getSubject));
+            details.addAllSubjects(page.subjects);
+            return new Details(info.toBuilder().setState(details).build(), page.total);
+        });
+    }
+
+    private static final class SubjectPage {
+        private final List<SubjectCount> subjects = new ArrayList<>();
+        private final int offset;
+        private long total;
+        private long bytes;
+
+        private SubjectPage(int offset) {
+            this.offset = offset;
+        }
+
+        private void add(ByteString subject, long messages) {
+            if (total++ >= offset && subjects.size() < DETAILS_MAX && bytes < SUBJECT_BYTES_MAX) {
+                bytes += subject.size();
+                subjects.add(SubjectCount.newBuilder()
+                        .setSubject(subject.toStringUtf8())
+                        .setMessages(messages)
+                        .build());
+            }
+        }
+    }
+
+    private static void addHoles(StreamContent content, WorkBudget work, StreamState.Builder details) {
+        long wanted = Math.min(DETAILS_MAX, content.holes());
+        long next = content.first();
+        while (details.getDeletedCount() < wanted) {
+            work.checkInterrupted();
+            FilterMatches stored = content.matches(SubjectFilter.ALL, next, content.last(), RANGE_MESSAGES, WorkBudget.step());
+            SequenceRanges ranges = stored.ranges();
+            for (int i = 0; i <= ranges.ranges(); i++) {
+                long end = i < ranges.ranges() ? ranges.first(i) : stored.scannedUntil() + 1;
+                while (next < end && details.getDeletedCount() < wanted) {
+                    details.addDeleted(next++);
+                }
+                next = i < ranges.ranges() ? ranges.last(i) + 1 : end;
+            }
+        }
+    }
+
+    // Messages. The results are null if there is no such message, or no such stream.
+
+    public @Nullable StoredMessage message(long id, long sequence) {
+        return find(id, (content, work) -> content.contains(sequence) ? sequence : 0);
+    }
+
+    /** The last message that matches. */
+    public @Nullable StoredMessage last(long id, SubjectFilter filter) {
+        return find(id, (content, work) -> content.lastOf(filter, work));
+    }
+
+    /** The first message from this sequence on that matches. */
+    public @Nullable StoredMessage next(long id, SubjectFilter filter, long from) {
+        return find(id, (content, work) -> {
+            FilterMatches found = content.matches(filter, from < 0 ? Long.MAX_VALUE : from, content.last(), 1, work);
+            if (found.ranges().ranges() > 0) {
+                return found.ranges().first(0);
+            }
+            return found.scannedUntil() < content.last() ? WorkBudget.UNFINISHED : 0;
+        });
+    }
+
+    /** The first sequence with this timestamp or a later one; after the last sequence if there is none, and 0 without the stream. */
+    public long firstSince(long id, long timestampNanos) {
+        return Objects.requireNonNullElse(read(id, content -> content.firstSince(timestampNanos)), 0L);
+    }
+
+    /**
+     * The sequences of up to {@code count} stored messages, in ascending order; none without the stream.
+     *
+     * @param from 0 for the newest messages
+     */
+    public List<Long> sequences(long id, long from, int count) {
+        return Objects.requireNonNullElse(
+                readSnapshot(
+                        id, content -> sequences(content, from == 0 ? firstOfNewest(content, count) : from, count)),
+                List.of());
+    }
+
+    private static List<Long> sequences(StreamContent content, long from, int count) {
+        List<Long> found = new ArrayList<>();
+        for (long next = from; found.size() < count && next <= content.last(); ) {
+            FilterMatches stored =
+                    content.matches(SubjectFilter.ALL, next, content.last(), count - found.size(), WorkBudget.unlimited());
+            for (int i = 0; i < stored.ranges().ranges(); i++) {
+                LongStream.rangeClosed(stored.ranges().first(i), stored.ranges().last(i))
+                        .forEach(found::add);
+            }
+            next = stored.scannedUntil() + 1;
+        }
+        return found;
+    }
+
+    /** A binary search, because holes can have any length. */
+    private static long firstOfNewest(StreamContent content, int count) {
+        long low = content.first();
+        long high = content.last();
+        while (low < high) {
+            long middle = high - (high - low) / 2;
+            if (sequences(content, middle, count).size() == count) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    /** Gives the sequence of a stored message, 0, or {@link WorkBudget#UNFINISHED}. */
+    @FunctionalInterface
+    private interface Search {
+        long in(StreamContent content, WorkBudget work);
+    }
+
+    /** Apply may remove the message before its payload is read. Then the search is repeated, and must have another result. */
+    private @Nullable StoredMessage find(long id, Search search) {
+        long missing = 0;
+        while (true) {
+            Long sequence = read(id, content -> search.in(content, WorkBudget.step()));
+            if (sequence != null && sequence == WorkBudget.UNFINISHED) {
+                sequence = readSnapshot(id, content -> search.in(content, WorkBudget.until(isInterrupted)));
+            }
+            if (sequence == null || sequence == 0) {
+                return null;
+            } else if (sequence == missing) {
+                throw lost(id, sequence);
+            }
+            StoredMessage message = load(id, sequence);
+            if (message != null) {
+                return message;
+            }
+            missing = sequence;
+        }
+    }
+
+    /**
+     * Checks messages that an earlier read of the store has not found.
+     *
+     * @throws CorruptMessageException if the stream still has one of them
+     */
+    public void requireDeleted(long id, long first, long last) {
+        FilterMatches stored = read(id, content -> content.matches(SubjectFilter.ALL, first, last, 1, WorkBudget.step()));
+        if (stored != null && stored.ranges().ranges() > 0) {
+            throw lost(id, stored.ranges().first(0));
+        }
+    }
+
+    private static CorruptMessageException lost(long id, long sequence) {
+        return new CorruptMessageException("message " + sequence + " of channel " + id + " is missing");
+    }
+
+    private ByteString subjectOfChannel(long id) {
+        return Objects.requireNonNullElse(
+                query(() -> state.streams().byId(id), stream -> stream.channel().subject()), ByteString.EMPTY);
+    }
+
+    private @Nullable StoredMessage load(long id, long wanted) {
+        List<StoredMessage> found = new ArrayList<>(1);
+        messages.read(id, wanted, wanted, (sequence, timestampNanos, record) -> {
+            StreamRecords.Fields fields = StreamRecords.parse(record);
+            found.add(StoredMessage.newBuilder()
+                    .setSequence(sequence)
+                    .setTimeNanos(timestampNanos)
+                    .setSubject(fields.subject().isEmpty() ? subjectOfChannel(id) : fields.subject())
+                    .setHeaders(fields.headers())
+                    .setData(fields.data())
+                    .build());
+        });
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** What a stream should copy next from its mirror or its sources; null if there is nothing. */
+    public @Nullable CopyStep nextCopy(long id) {
+        return locked(() -> Optional.ofNullable(state.streams().byId(id))
+                        .map(stream -> stream.origins().nextStep()))
+                .orElse(null);
+    }
+
+    // Queries of the caller. The results are null if there is no such stream.
+
+    /** Runs a query between two entries. It blocks apply, so its {@link WorkBudget} must be bounded. */
+    public <T> @Nullable T read(long id, Function<StreamContent, T> query) {
+        return query(() -> state.streams().byId(id), stream -> query.apply(stream.content()));
+    }
+
+    /** Runs a query of any length on a read view. */
+    public <T> @Nullable T readSnapshot(long id, Function<StreamContent, T> query) {
+        return onReadView(() -> state.streams().byId(id), (info, content) -> query.apply(content));
+    }
+
+    private <T> @Nullable T onReadView(
+            Supplier<@Nullable Stream> lookup, BiFunction<StreamInfo, StreamContent, T> query) {
+        record Opened(IndexTable.ReadView view, StreamInfo info, StreamContent content) {}
+        Opened opened = query(lookup, stream -> {
+            IndexTable.ReadView view = table.readView();
+            return new Opened(view, stream.info(), stream.content().readView(view.rows()));
+        });
+        if (opened == null) {
+            return null;
+        }
+        try {
+            return query.apply(opened.info(), opened.content());
+        } finally {
+            opened.view().close();
+        }
+    }
+
+    private <T> @Nullable T query(Supplier<@Nullable Stream> lookup, Function<Stream, T> query) {
+        return locked(() -> Optional.ofNullable(lookup.get()).map(query)).orElse(null);
+    }
+
+    private <T> T locked(Supplier<T> query) {
+        changing.lock();
+        try {
+            T result = query.get();
+            state.changeLog().index().commit(); // the query may have filled the cache
+            return result;
+        } finally {
+            changing.unlock();
+        }
+    }
+}

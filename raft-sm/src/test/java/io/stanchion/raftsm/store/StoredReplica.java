@@ -1,0 +1,96 @@
+package io.stanchion.raftsm.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.command.Batch;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.raftsm.StreamCommands;
+import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.command.BatchApplier;
+import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.StreamContent;
+import io.stanchion.raftsm.model.WorkBudget;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+
+/** A machine on a real store, which applies entries as a node does. */
+final class StoredReplica implements AutoCloseable {
+    private final Path directory;
+    private final StoreSettings settings;
+    private final Encryption encryption;
+    private final List<Throwable> faults = new CopyOnWriteArrayList<>();
+    private Store store;
+
+    StoredReplica(Path directory, StoreSettings settings, Encryption encryption) throws IOException {
+        this.directory = directory;
+        this.settings = settings;
+        this.encryption = encryption;
+        store = Store.open(directory, settings, encryption, faults::add);
+    }
+
+    /** Ascending. */
+    static long[] lastPerSubject(StreamContent content, SubjectFilter filter) {
+        LongStream.Builder found = LongStream.builder();
+        content.forEachLast(filter, WorkBudget.unlimited(), found);
+        return found.build().sorted().toArray();
+    }
+
+    Store store() {
+        return store;
+    }
+
+    MachineState state() {
+        return store.machine();
+    }
+
+    StreamReader reader() {
+        return store.streams();
+    }
+
+    long id() {
+        return Objects.requireNonNull(reader().find(StreamCommands.ACCOUNT, StreamCommands.NAME))
+                .id();
+    }
+
+    /** Applies a command as the next entry. */
+    ReplyProto apply(CommandProto command) {
+        long index = Math.max(0, store.position().index()) + 1;
+        return StreamCommands.replyOf(apply(StreamCommands.entry(index, index, command)));
+    }
+
+    BatchApplier.Result apply(Batch entry) {
+        BatchApplier.Result result;
+        store.changing().lock();
+        try {
+            result = BatchApplier.apply(1, entry.getNumber(), entry, state());
+            store.takeRuns(state(), entry.getSerializedSize());
+        } finally {
+            store.changing().unlock();
+        }
+        store.applied(state(), new LogPosition(1, entry.getNumber()), entry.getSerializedSize());
+        return result;
+    }
+
+    void flush() throws IOException {
+        store.flush(state());
+    }
+
+    /** Loses what the writer has not got, and replays it from the log. */
+    void crashAndRestart(List<Batch> log) throws IOException {
+        store.close();
+        store = Store.open(directory, settings, encryption, faults::add);
+        log.subList((int) Math.max(0, store.position().index()), log.size()).forEach(this::apply);
+    }
+
+    @Override
+    public void close() throws IOException {
+        store.close(state());
+        assertThat(faults).isEmpty();
+    }
+}

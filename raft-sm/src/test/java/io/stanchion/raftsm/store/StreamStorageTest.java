@@ -1,0 +1,196 @@
+package io.stanchion.raftsm.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.Upload;
+import io.stanchion.proto.command.Batch;
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PurgeProto;
+import io.stanchion.raftsm.StreamCommands;
+import io.stanchion.raftsm.StreamCommands.Message;
+import io.stanchion.raftsm.model.WorkBudget;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+class StreamStorageTest extends BucketFixture {
+    private static final StoreSettings NOTHING_IN_MEMORY = new StoreSettings(0, 64 << 10, 0, 1 << 20, 1 << 20, 50);
+
+    private static List<Long> writtenSequences(StoredReplica replica) throws IOException {
+        replica.flush();
+        List<Long> found = new ArrayList<>();
+        replica.store()
+                .runs()
+                .read(replica.id(), 1, Long.MAX_VALUE, (sequence, timestampNanos, record) -> found.add(sequence));
+        return found;
+    }
+
+    @Test
+    void shouldDeleteAndShrinkTheRunsOfOverwrittenKeysBehindAnOldKey() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.of(-1), 300);
+            put(replica, IntStream.range(0, 20), 300);
+            replica.flush();
+            for (int round = 0; round < 50; round++) {
+                put(replica, IntStream.range(1, 20), 300);
+            }
+
+            assertThat(writtenSequences(replica)).hasSize(21).startsWith(1L, 2L);
+            assertThat(replica.reader().message(replica.id(), 2))
+                    .extracting(found -> found.getData().size())
+                    .isEqualTo(300);
+        }
+    }
+
+    @Test
+    void shouldTellADeletedMessageFromALostOne() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.of(0, 1, 2, 3), 10);
+            put(replica, IntStream.of(0, 2), 10);
+
+            replica.reader().requireDeleted(replica.id(), 1, 1);
+            replica.reader().requireDeleted(replica.id(), 3, 3);
+            assertThatThrownBy(() -> replica.reader().requireDeleted(replica.id(), 3, 4))
+                    .isInstanceOf(CorruptMessageException.class)
+                    .hasMessageStartingWith("message 4 ");
+        }
+    }
+
+    @Test
+    void shouldStoreALargeMessageAndDeleteItsChunksWithIt() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.of(0), 1);
+            ByteString data = StreamCommands.utf8(value(Upload.CHUNK_BYTES + 7));
+            Upload upload = Upload.of(data.size());
+            replica.apply(upload.chunk(0, data.substring(0, Upload.CHUNK_BYTES)));
+            replica.apply(upload.chunk(Upload.CHUNK_BYTES, data.substring(Upload.CHUNK_BYTES)));
+            long before = Store.storedBytes(replica.state());
+            Message head = new Message("s.large", "NATS/1.0\r\n\r\n", "", PublishConditions.getDefaultInstance());
+            replica.apply(StreamCommands.publish(List.of(head)).toBuilder()
+                    .setUpload(upload.toProto())
+                    .build());
+            replica.flush();
+            replica.crashAndRestart(
+                    Collections.nCopies((int) replica.store().position().index(), Batch.getDefaultInstance()));
+
+            StoredMessage read =
+                    Objects.requireNonNull(replica.reader().last(replica.id(), SubjectFilter.of("s.large")));
+            assertThat(read.getData()).isEqualTo(data);
+            assertThat(read.getHeaders().toStringUtf8()).isEqualTo(head.headers());
+            assertThat(Store.storedBytes(replica.state()) - before).isEqualTo(34 + 7 + 12 + data.size());
+
+            replica.apply(StreamCommands.deleteMessage(read.getSequence()));
+            assertThat(replica.state().largeMessages().all()).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldAnswerFromOneMomentOnAReadViewWhileApplyContinues() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.range(0, 300), 10);
+            replica.flush();
+            put(replica, IntStream.range(250, 400), 10);
+
+            long[] lasts = replica.reader().readSnapshot(replica.id(), content -> {
+                CompletableFuture.runAsync(() -> {
+                            replica.apply(StreamCommands.purge(PurgeProto.newBuilder()));
+                            for (int i = 0; i < 3; i++) {
+                                put(replica, IntStream.range(0, 300), 200); // makes the store write
+                            }
+                        })
+                        .join();
+                return StoredReplica.lastPerSubject(content, SubjectFilter.of("s.bucket.*"));
+            });
+
+            assertThat(lasts)
+                    .containsExactly(LongStream.concat(LongStream.rangeClosed(1, 250), LongStream.rangeClosed(301, 450))
+                            .toArray());
+        }
+    }
+
+    @Test
+    void shouldReadEachSubjectOnceForAThousandFiltersAndStopWhenInterrupted() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.range(0, 300), 10);
+            SubjectFilter filter = SubjectFilter.of(
+                    IntStream.range(0, 1_000).mapToObj(i -> "*.*.f" + i).toList());
+            AtomicInteger steps = new AtomicInteger();
+            WorkBudget work = WorkBudget.until(() -> steps.incrementAndGet() > 1_000 + 300);
+
+            assertThat(replica.reader().<Long>readSnapshot(replica.id(), content -> content.count(filter, 1, work)))
+                    .isZero();
+            assertThatThrownBy(() ->
+                            replica.reader().readSnapshot(replica.id(), content -> content.count(filter, 2, work)))
+                    .isInstanceOf(CancellationException.class);
+        }
+    }
+
+    @Test
+    void shouldAlwaysFindAKeyThatIsBeingOverwritten() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.range(0, 40), 200);
+            AtomicBoolean isWriting = new AtomicBoolean(true);
+            CompletableFuture<Void> reading = CompletableFuture.runAsync(() -> {
+                for (int i = 0; isWriting.get(); i++) {
+                    assertThat(replica.reader().last(replica.id(), SubjectFilter.of("s.bucket.key" + i % 40)))
+                            .isNotNull();
+                }
+            });
+            try {
+                for (int round = 0; round < 300; round++) {
+                    put(replica, random.ints(16, 0, 40), 200);
+                }
+            } finally {
+                isWriting.set(false);
+                reading.join();
+            }
+        }
+    }
+
+    @Test
+    void shouldStepOverTheTombstonesOfAPurgeOnlyOnce() throws IOException, RocksDBException {
+        CommandProto search = StreamCommands.publish(List.of(Message.of("s.keep", "")
+                .with(PublishConditions.newBuilder()
+                        .setExpectedSubject("s.bucket.*")
+                        .setExpectedLastSubjectSequence(7))));
+        // The counters belong to the thread, so any database shows them.
+        try (StoredReplica replica = openBucket(StoreSettings.defaults());
+                RocksDB any = RocksDB.open(directory.resolve("any").toString());
+                PerfContext counters = any.getPerfContext()) {
+            for (int i = 0; i < 10; i++) {
+                replica.apply(StreamCommands.publish(List.of(Message.of("s.keep" + i, ""))));
+            }
+            put(replica, IntStream.range(0, 1_500), 1);
+            replica.flush();
+            replica.apply(StreamCommands.purge(PurgeProto.newBuilder().setFilter("s.bucket.*")));
+            replica.flush();
+            replica.flush();
+            any.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            counters.reset();
+
+            for (int i = 0; i < 10; i++) {
+                replica.apply(search);
+            }
+
+            assertThat(counters.getInternalDeleteSkippedCount()).isBetween(1_500L, 2_000L);
+        }
+    }
+}
